@@ -22,7 +22,7 @@ export default defineConfig({
       { name: 'deep', description: 'Slow: runs only in `npm run test:deep`.' },
       {
         name: 'drawn',
-        description: 'Uses `draws(n)`: fewer cases in `npm test`, all in the deep run.',
+        description: 'Uses `caseCount(n)`: fewer cases in `npm test`, all in the deep run.',
       },
     ],
     tagsFilter: [isDeep ? 'deep or drawn' : 'not deep'],

@@ -11,7 +11,7 @@ import { join } from 'node:path';
 import { cases, type Case } from './check/cases.ts';
 import { Files } from './check/files.ts';
 import { measure, type CaseMeasurement } from './check/measure.ts';
-import { byDistance, formatRow, HEADER_ROW } from './check/table.ts';
+import { missedGoalLines, formatRow, HEADER_ROW } from './check/table.ts';
 
 interface BenchOptions {
   readonly peer?: string;
@@ -74,7 +74,7 @@ async function runBenchmark(options: BenchOptions): Promise<void> {
     results.push(measured);
     console.log(options.json ? JSON.stringify(measured) : formatRow(measured));
   }
-  if (!options.json) for (const text of byDistance(results)) console.log(text);
+  if (!options.json) for (const text of missedGoalLines(results)) console.log(text);
   if (results.some(({ wrong }) => wrong !== undefined)) process.exitCode = 1;
 }
 

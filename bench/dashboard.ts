@@ -74,9 +74,9 @@ async function measureDuringRun(): Promise<void> {
       );
       await terminal.until('first operation answered');
       await sleep(2000);
-      const before = ticksOf(terminal.pid);
+      const before = readCpuTicks(terminal.pid);
       await sleep(RUN_SECONDS * 1000);
-      shares[how].push((ticksOf(terminal.pid) - before) / CLOCK_TICKS_PER_SECOND / RUN_SECONDS);
+      shares[how].push((readCpuTicks(terminal.pid) - before) / CLOCK_TICKS_PER_SECOND / RUN_SECONDS);
       await terminal.exited;
       terminal.close();
     }
@@ -125,7 +125,7 @@ function startCli(...args: string[]): Terminal {
 }
 
 /** CPU time of a process with all its threads. */
-function ticksOf(pid: number): number {
+function readCpuTicks(pid: number): number {
   const text = readFileSync(`/proc/${pid}/stat`, 'utf8');
   const fields = text.slice(text.lastIndexOf(')') + 2).split(' ');
   return Number(fields[11]) + Number(fields[12]);

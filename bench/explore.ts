@@ -20,14 +20,14 @@ const { values } = parseArgs({
 });
 const resultsFolder = mkdtempSync(join(tmpdir(), 'faultline-bench-'));
 try {
-  const reports = await compare(onThreads(1), onThreads(Number(values.jobs)));
+  const reports = await compare(campaignWithThreads(1), campaignWithThreads(Number(values.jobs)));
   if (!reports.every(({ marks }) => isDeepStrictEqual(marks, reports[0]!.marks)))
     throw new Error('the commands reached different marks, so their times are not comparable');
 } finally {
   rmSync(resultsFolder, { recursive: true, force: true });
 }
 
-function onThreads(threads: number): Campaign {
+function campaignWithThreads(threads: number): Campaign {
   const options = [
     '--seed',
     '1',

@@ -15,7 +15,7 @@ import { startProcessHost } from '../harness/hosts/process/index.ts';
 import { defaultOptions } from '../harness/plan/index.ts';
 import type { Json } from '../systems/contract.ts';
 import { systems } from '../systems/index.ts';
-import { processorTimeAt } from './mapreduce/processor-time.ts';
+import { processorTimeInDirectory } from './mapreduce/processor-time.ts';
 import { makeText } from './mapreduce/text.ts';
 
 const INPUT_FILES = 16;
@@ -100,7 +100,7 @@ async function runOnWorkers(directory: string, input: string, names: readonly st
       });
     });
     const ms = performance.now() - begin;
-    const used = ['n2', 'n3'].map((worker) => processorTimeAt(resolve(directory, worker)) ?? NaN);
+    const used = ['n2', 'n3'].map((worker) => processorTimeInDirectory(resolve(directory, worker)) ?? NaN);
     const { parts, failed } = answer as { readonly parts?: Json; readonly failed?: string };
     if (parts === undefined) throw new Error(`the job failed: ${failed ?? ''}`);
     return { ms, cpuMs: Math.max(...used), output: JSON.stringify(parts) };

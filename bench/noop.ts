@@ -13,7 +13,7 @@ import { GeneratedSource } from '../harness/runner/generated-source.ts';
 import { Load } from '../harness/runner/load.ts';
 import { RealTime } from '../harness/runner/real-time.ts';
 import { PerSecondStats } from '../harness/runner/per-second-stats.ts';
-import { randomOf } from '../nemesis/random.ts';
+import { createRandom } from '../nemesis/random.ts';
 import type { ClientEnv, System } from '../systems/contract.ts';
 import { workloads } from '../workloads/index.ts';
 
@@ -67,7 +67,7 @@ const load = new Load({
   config: { bugs: [], options: {} },
   workload,
   source: new GeneratedSource(
-    workload.generator({ keys: 10, ops: { get: 5, put: 3, cas: 2 } }, randomOf(42)),
+    workload.generator({ keys: 10, ops: { get: 5, put: 3, cas: 2 } }, createRandom(42)),
     Infinity,
   ),
   clients: 10,

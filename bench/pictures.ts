@@ -7,7 +7,7 @@ import { readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
 import { chromium } from 'playwright-core';
-import { svgOf } from '../harness/tui/testing/svg.ts';
+import { renderSvg } from '../harness/tui/testing/svg.ts';
 import { Terminal } from '../harness/tui/testing/terminal.ts';
 
 const CLI_PATH = fileURLToPath(new URL('../harness/cli/main.js', import.meta.url));
@@ -57,7 +57,7 @@ async function picture(name: string, args: readonly string[], steps: readonly Sc
         const title = `faultline ${args.slice(0, 2).join(' ')}`;
         writeFileSync(
           join(PICTURES_FOLDER, `${name}.svg`),
-          svgOf(terminal.runs(), { title, columns: TERMINAL_SIZE.columns }),
+          renderSvg(terminal.runs(), { title, columns: TERMINAL_SIZE.columns }),
         );
         console.log(`${join(PICTURES_FOLDER, name)}.svg`);
       }

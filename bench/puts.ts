@@ -5,7 +5,7 @@ import { GeneratedSource } from '../harness/runner/generated-source.ts';
 import { Load } from '../harness/runner/load.ts';
 import { RealTime } from '../harness/runner/real-time.ts';
 import { PerSecondStats } from '../harness/runner/per-second-stats.ts';
-import { randomOf } from '../nemesis/random.ts';
+import { createRandom } from '../nemesis/random.ts';
 import type { ClientEnv, SystemConfig, SystemTraits } from '../systems/contract.ts';
 import { workloads } from '../workloads/index.ts';
 
@@ -35,7 +35,10 @@ export async function putsPerSecond(
     system,
     config,
     workload,
-    source: new GeneratedSource(workload.generator({ keys: 100, ops: { put: 1 } }, randomOf(1)), Infinity),
+    source: new GeneratedSource(
+      workload.generator({ keys: 100, ops: { put: 1 } }, createRandom(1)),
+      Infinity,
+    ),
     clients: CLIENTS,
     opTimeout: 5000,
     timeline: new RealTime(),

@@ -8,7 +8,7 @@ import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { chromium } from 'playwright-core';
 import { loadCatalogue, loadPlan } from '../harness/plan/index.ts';
-import { reportOf } from '../harness/report/run-report.ts';
+import { renderRunReport } from '../harness/report/run-report.ts';
 import { runPlan } from '../harness/runner/run.ts';
 import { RunFolder } from '../harness/store/run-folder.ts';
 
@@ -46,7 +46,7 @@ try {
   let html = '';
   for (let round = 0; round < ROUNDS; round++) {
     const begin = performance.now();
-    html = await reportOf(folder);
+    html = await renderRunReport(folder);
     folder.write(join(path, 'report.html'), html);
     times.push(performance.now() - begin);
   }

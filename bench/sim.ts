@@ -9,7 +9,7 @@ import { execa } from 'execa';
 import { fileURLToPath } from 'node:url';
 import { parseArgs } from 'node:util';
 import { compareWithBuild, serveSeeds } from './sim/compare-builds.ts';
-import { runnerIn, seedsOf } from './sim/build.ts';
+import { findRunnerModule, createSeedRunner } from './sim/build.ts';
 
 const { values } = parseArgs({
   options: {
@@ -45,7 +45,7 @@ if (!values.pinned) {
 }
 
 if (values.beside !== undefined) {
-  if (runnerIn(values.beside) === undefined) {
+  if (findRunnerModule(values.beside) === undefined) {
     console.error(`${values.beside} has no build of Faultline: run \`npm ci && npm run build\` in it`);
     process.exit(2);
   }
@@ -58,7 +58,7 @@ if (values.beside !== undefined) {
   process.exit();
 }
 
-const seeds = await seedsOf(20);
+const seeds = await createSeedRunner(20);
 const warmUpSeeds = await measureSeeds(Number(values.seeds), 1);
 const measuredSeeds = await measureSeeds(Number(values.seeds), 1001);
 printFigure(
@@ -111,7 +111,7 @@ async function measureSeeds(count: number, first: number): Promise<SeedMeasureme
 
 /** Measures the heap in MB after each tenth of the seeds, following a garbage collection if `gc` is exposed. */
 async function watchMemory(count: number): Promise<{ seeds: number; figures: readonly number[] }> {
-  const short = await seedsOf(2);
+  const short = await createSeedRunner(2);
   const figures: number[] = [];
   for (let seed = 0; seed < count; seed++) {
     await short.run(seed);

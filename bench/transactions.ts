@@ -13,7 +13,7 @@ import { simulate, type TrafficSettings } from '../checkers/transactions/testing
 import { Transactions } from '../checkers/transactions/transactions.ts';
 import type { Json, Op } from '../history/op.ts';
 import { runCheckCommand } from './check/check-command.ts';
-import { resetPeakMemory, memoryOf } from './check/proc.ts';
+import { resetPeakMemory, readResidentMemory } from './check/proc.ts';
 import { longFork, snapshotHistory, type WorkloadSize } from './check/snapshot-store.ts';
 import { writeHistory } from './check/write-history.ts';
 
@@ -25,26 +25,38 @@ interface BenchmarkCase extends TrafficSettings {
 
 const STRICT_SERIALIZABLE = { isolation: 'strict-serializable' } as const;
 const cases: readonly BenchmarkCase[] = [
-  { name: 'lists, 10,000', on: 'lists', transactions: 1e4, ...STRICT_SERIALIZABLE, goal: undefined },
-  { name: 'lists, 100,000', on: 'lists', transactions: 1e5, ...STRICT_SERIALIZABLE, goal: [0.25, 100] },
+  { name: 'lists, 10,000', objectType: 'lists', transactions: 1e4, ...STRICT_SERIALIZABLE, goal: undefined },
+  {
+    name: 'lists, 100,000',
+    objectType: 'lists',
+    transactions: 1e5,
+    ...STRICT_SERIALIZABLE,
+    goal: [0.25, 100],
+  },
   {
     name: 'lists, 100,000, with write skew',
-    on: 'lists',
+    objectType: 'lists',
     transactions: 1e5,
     isolation: 'strong-snapshot-isolation',
     goal: [0.5, 200],
   },
-  { name: 'lists, a million', on: 'lists', transactions: 1e6, ...STRICT_SERIALIZABLE, goal: [2, 600] },
+  {
+    name: 'lists, a million',
+    objectType: 'lists',
+    transactions: 1e6,
+    ...STRICT_SERIALIZABLE,
+    goal: [2, 600],
+  },
   {
     name: 'lists, a million, with write skew',
-    on: 'lists',
+    objectType: 'lists',
     transactions: 1e6,
     isolation: 'strong-snapshot-isolation',
     goal: [4, 1200],
   },
   {
     name: 'registers, 100,000',
-    on: 'registers',
+    objectType: 'registers',
     transactions: 1e5,
     ...STRICT_SERIALIZABLE,
     goal: [1, Infinity],
@@ -94,7 +106,7 @@ function measureCheck(file: string): Measurement {
   const rounds = Array.from({ length: ROUNDS }, (): Measurement => {
     globalThis.gc?.();
     resetPeakMemory();
-    const before = memoryOf('self', 'VmRSS') ?? 0;
+    const before = readResidentMemory('self', 'VmRSS') ?? 0;
     const checker = new Transactions();
     let seconds = 0;
     for (let from = 0, to = 0; from < text.length; from = to + 1) {
@@ -107,7 +119,7 @@ function measureCheck(file: string): Measurement {
     const start = process.cpuUsage();
     const { verdict } = checker.finish();
     seconds += secondsSince(start);
-    const megabytes = ((memoryOf('self', 'VmHWM') ?? 0) - before) / 1e6;
+    const megabytes = ((readResidentMemory('self', 'VmHWM') ?? 0) - before) / 1e6;
     return { verdict, seconds, megabytes };
   });
   const best = rounds.reduce((least, one) => (one.seconds < least.seconds ? one : least));
@@ -120,9 +132,9 @@ function secondsSince(start: NodeJS.CpuUsage): number {
 }
 
 async function measureFiles(folder: string): Promise<void> {
-  const ops = simulate({ transactions: 1e6, on: 'lists', ...STRICT_SERIALIZABLE });
+  const ops = simulate({ transactions: 1e6, objectType: 'lists', ...STRICT_SERIALIZABLE });
   writeHistory(join(folder, 'history.jsonl'), ops);
-  writePieces(join(folder, 'history.edn'), ops, (some) => some.map(ednOf).join(''));
+  writePieces(join(folder, 'history.edn'), ops, (some) => some.map(formatEdnOp).join(''));
   for (const name of ['history.jsonl', 'history.edn']) {
     const { verdict, cpuMs, peakBytes } = await runCheckCommand(
       join(folder, name),
@@ -174,7 +186,7 @@ function writePieces<T>(file: string, ops: readonly T[], textOf: (ops: readonly 
 }
 
 /** Formats an op as EDN, as Jepsen does. */
-function ednOf({ index, time, process, type, f, value }: Op): string {
+function formatEdnOp({ index, time, process, type, f, value }: Op): string {
   const steps = (value as readonly (readonly [string, string, Json])[]).map(
     ([f, key, value]) => `[:${f} ${JSON.stringify(key)} ${ednValue(value)}]`,
   );

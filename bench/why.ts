@@ -32,7 +32,7 @@ const EXPECTED_CAUSES: Readonly<Record<string, string>> = {
 
 const MAX_SEEDS = 20;
 const CLI_PATH = fileURLToPath(new URL('../harness/cli/main.js', import.meta.url));
-const asked = process.argv.slice(2);
+const commandLineArguments = process.argv.slice(2);
 const resultsFolder = mkdtempSync(join(tmpdir(), 'faultline-bench-why-'));
 
 /** Records the first seed that fails after `fault`. `cause` is the time of the last such fault. */
@@ -49,7 +49,7 @@ function firstFailure(bug: string, fault: string): { run: RunFolder; seed: numbe
 }
 
 /** Runs only the search for the interval, to its end, so that the result does not depend on the machine. */
-async function timelineOf(run: RunFolder): Promise<Why> {
+async function searchTimeline(run: RunFolder): Promise<Why> {
   const opened = (await openPlanRun(run.path, {}))!;
   const subject = await planSubject({ ...opened, verdict: opened.verdict!, finding: opened.findings[0]! });
   const options = { budget: 1e9, signal: new AbortController().signal };
@@ -58,10 +58,10 @@ async function timelineOf(run: RunFolder): Promise<Why> {
 
 try {
   for (const [bug, fault] of Object.entries(EXPECTED_CAUSES)) {
-    if (asked.length > 0 && !asked.includes(bug)) continue;
+    if (commandLineArguments.length > 0 && !commandLineArguments.includes(bug)) continue;
     const { run, seed, cause } = firstFailure(bug, fault);
     const before = process.cpuUsage();
-    const { timeline, runs } = await timelineOf(run);
+    const { timeline, runs } = await searchTimeline(run);
     const { user, system } = process.cpuUsage(before);
     const { interval, rises = [], end } = timeline!;
     const spans = [interval ?? [], rises].flat().map(({ from, to }) => [from.at, to.at] as const);

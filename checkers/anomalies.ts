@@ -1,7 +1,7 @@
 /** The kinds of violation that a check reports, so that a known kind cannot hide a new one in the same run. */
 import { formatValue } from '../history/notation.ts';
 import type { Json } from '../history/op.ts';
-import { counted } from './listed.ts';
+import { formatCount } from './listed.ts';
 
 export type Anomaly = {
   /** The name of the violation, such as `lost element`. It is the same in every run that shows the violation. */
@@ -34,12 +34,12 @@ export type ElementClass = keyof typeof ELEMENT_KINDS;
 export function elementAnomaly(name: ElementClass, count: number, example: Json): Anomaly {
   return {
     kind: ELEMENT_KINDS[name],
-    summary: `${counted(count, `${name} element`)} (${formatValue(example)})`,
+    summary: `${formatCount(count, `${name} element`)} (${formatValue(example)})`,
   };
 }
 
 /** Returns the members of an invalid result whose summary lists all its anomalies. */
-export function violatedBy(
+export function invalidResultFields(
   anomalies: readonly Anomaly[],
   separator = ', ',
 ): { readonly verdict: 'invalid'; readonly summary: string; readonly anomalies: readonly Anomaly[] } {

@@ -2,7 +2,7 @@
  * Result type of the checkers that test a history against a list of rules. Each violation names the few operations that
  * prove it.
  */
-import { listed, type TruncatedList } from './listed.ts';
+import { toTruncatedList, type TruncatedList } from './listed.ts';
 import type { CheckResult } from './types.ts';
 
 export type RuleViolation = {
@@ -26,7 +26,7 @@ export function resultForBreaches(checker: string, breaches: readonly RuleViolat
   const earliest = new Map<string, RuleViolation>();
   for (const breach of sorted) if (!earliest.has(breach.kind)) earliest.set(breach.kind, breach);
   const otherKinds = [...earliest.values()].slice(1);
-  const details: BreachDetails = { breaches: listed(sorted, (breach) => breach), otherKinds };
+  const details: BreachDetails = { breaches: toTruncatedList(sorted, (breach) => breach), otherKinds };
   const more = sorted.length > 1 ? `, and ${sorted.length - 1} more` : '';
   const also = otherKinds.length > 0 ? ` (also ${otherKinds.map((other) => other.kind).join(', ')})` : '';
   const anomalies = [...earliest.values()].map((one) => ({

@@ -15,7 +15,7 @@ export class ByFunction<T> {
   }
 
   /** Returns the value for the function name `f`, creating the value on first use. */
-  of(f: string): T {
+  getOrCreate(f: string): T {
     const names = this.#names;
     for (let at = 0; at < names.length; at++) if (names[at] === f) return this.#values[at]!;
     return this.entries.get(f) ?? this.#add(f);

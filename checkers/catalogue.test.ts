@@ -11,7 +11,7 @@ import { CHECKER_NAMES, checkersByName, unsupportedFunctions, type CheckerName }
 import { judge } from './testing/judge.ts';
 import { ops } from './testing/ops.ts';
 import { formatHistory } from './testing/simulate.ts';
-import { draws } from '../testing/same-draws.ts';
+import { caseCount } from '../testing/same-draws.ts';
 
 const options = { model: register(), timeout: 60_000 };
 const FUNCTION_NAMES = [
@@ -118,7 +118,7 @@ describe.each<CheckerName>([...CHECKER_NAMES])('%s', (name) => {
           expect(summary, formatHistory(history)).not.toBe('');
           expect(JSON.parse(JSON.stringify(details))).toEqual(details);
         }),
-        { numRuns: draws(500) },
+        { numRuns: caseCount(500) },
       );
     },
   );

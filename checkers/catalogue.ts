@@ -77,7 +77,7 @@ export interface CatalogueEntry {
    * Repeats the final reads `times` times, `after` ms after the last write. Diverged replicas show only in several
    * reads of one object, once no replica is allowed to lag.
    */
-  readonly readsAgain?: { readonly after: number; readonly times: number };
+  readonly finalReadRepeats?: { readonly after: number; readonly times: number };
   make(options: MakeOptions): Checker;
 }
 
@@ -183,7 +183,7 @@ const catalogue = {
     name: 'gfs-regions',
     summary: 'each read returns a value that GFS allows for its region; stale reads are allowed for a time',
     functions: REGION_FUNCTIONS,
-    readsAgain: { after: MAX_STALENESS_NS / 1e6, times: 4 },
+    finalReadRepeats: { after: MAX_STALENESS_NS / 1e6, times: 4 },
     make: gfsRegions,
   },
   'record-append': {

@@ -79,7 +79,7 @@ export class CheckerSet {
   }
 
   async #resultOf(name: string, checker: Checker): Promise<CheckResult> {
-    if (this.#exceededBudget !== undefined) return overLimit(name, this.#exceededBudget);
+    if (this.#exceededBudget !== undefined) return limitExceededResult(name, this.#exceededBudget);
     if (this.#failures.has(name)) return crashResult(name, this.#failures.get(name));
     try {
       const result = await (this.#limitWatch === undefined || UNINTERRUPTIBLE_CHECKERS.includes(name)
@@ -87,7 +87,7 @@ export class CheckerSet {
         : this.#limitWatch.run(() => checker.finish()));
       return withPlainSummary(result);
     } catch (error) {
-      return error instanceof OutOfBudget ? overLimit(name, error) : crashResult(name, error);
+      return error instanceof OutOfBudget ? limitExceededResult(name, error) : crashResult(name, error);
     }
   }
 }
@@ -97,7 +97,7 @@ function withPlainSummary(result: CheckResult): CheckResult {
   return { ...result, summary: withoutTags(result.summary), ...(anomalies && { anomalies }) };
 }
 
-function overLimit(checker: string, { resource }: OutOfBudget): CheckResult {
+function limitExceededResult(checker: string, { resource }: OutOfBudget): CheckResult {
   const [limit, option] = resource === 'memory' ? ['memory', '--memory'] : ['time', '--timeout'];
   const summary = `no verdict within the ${limit} limit; allow more with faultline check ${option}`;
   return { checker, verdict: 'unknown', summary, details: null };

@@ -3,7 +3,7 @@ import { isList } from '../history/json.ts';
 import type { Json } from '../history/op.ts';
 
 /** Returns a `Map` key that is equal exactly for equal values. Numbers, the common case, are returned unchanged. */
-export function identity(value: Json): number | string {
+export function identityKey(value: Json): number | string {
   return typeof value === 'number' ? value : canonicalText(value);
 }
 

@@ -8,7 +8,7 @@ export type TruncatedList<T extends Json> = { readonly count: number; readonly f
 
 const MAX_LISTED = 32;
 
-export function listed<T, Shown extends Json>(
+export function toTruncatedList<T, Shown extends Json>(
   items: readonly T[],
   show: (item: T) => Shown,
 ): TruncatedList<Shown> {
@@ -16,6 +16,6 @@ export function listed<T, Shown extends Json>(
 }
 
 /** Formats a count with its noun: `1 lost element`, `3 lost elements`. */
-export function counted(count: number, noun: string): string {
+export function formatCount(count: number, noun: string): string {
   return `${count} ${noun}${count === 1 ? '' : 's'}`;
 }

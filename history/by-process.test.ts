@@ -1,6 +1,6 @@
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { draws } from '../testing/same-draws.ts';
+import { caseCount } from '../testing/same-draws.ts';
 import { ByProcess } from './by-process.ts';
 import type { ProcessId } from './op.ts';
 
@@ -24,6 +24,6 @@ test('the table of processes behaves like a Map for any process ID', { tags: ['d
       const inOrder = (values: Iterable<number>): number[] => [...values].sort((a, b) => a - b);
       expect(inOrder(found.values())).toEqual(inOrder(expected.values()));
     }),
-    { numRuns: draws(100) },
+    { numRuns: caseCount(100) },
   );
 });

@@ -7,8 +7,8 @@ import { Readable } from 'node:stream';
 import { constants, createGunzip } from 'node:zlib';
 import { contentOf, fromBlocks } from './blocks.ts';
 import { HistoryFormatError } from './malformed.ts';
-import { isReadOnce, keptCopy } from './read-once.ts';
-import { utf8Of } from './utf16.ts';
+import { isReadOnce, openKeptCopy } from './read-once.ts';
+import { toUtf8Chunks } from './utf16.ts';
 import { unpackedZstd } from './zstd.ts';
 
 const CHUNK_BYTES = 1024 * 1024;
@@ -29,11 +29,11 @@ const UNSUPPORTED_FORMATS: readonly (readonly [magic: string, name: string, comm
  * The next chunk overwrites the buffer, so copy any bytes you keep. If compressed data is truncated, yields the
  * readable part and then calls `onCut`. Throws `HistoryFormatError` if compressed data is corrupt.
  */
-export async function* chunksOf(file: string, onCut: () => void = () => {}): AsyncGenerator<Buffer> {
+export async function* readChunks(file: string, onCut: () => void = () => {}): AsyncGenerator<Buffer> {
   const isKept = isReadOnce(file);
-  const fd = isKept ? await keptCopy(file) : openSync(file, 'r');
+  const fd = isKept ? await openKeptCopy(file) : openSync(file, 'r');
   try {
-    yield* utf8Of(decompress(fd, file, onCut), file);
+    yield* toUtf8Chunks(decompress(fd, file, onCut), file);
   } finally {
     if (!isKept) closeSync(fd);
   }
@@ -110,7 +110,7 @@ async function* gunzipChunks(fd: number, file: string, onCut: () => void): Async
 
 async function* gunzip(fd: number, finishFlush = constants.Z_FINISH): AsyncGenerator<Buffer> {
   const gunzip = createGunzip({ chunkSize: CHUNK_BYTES, finishFlush });
-  const source = Readable.from(copiesOf(readPiecesAt(fd)));
+  const source = Readable.from(copyChunks(readPiecesAt(fd)));
   source.on('error', (error) => gunzip.destroy(error));
   try {
     for await (const chunk of source.pipe(gunzip)) yield chunk as Buffer; // a Buffer, since no encoding is set
@@ -120,7 +120,7 @@ async function* gunzip(fd: number, finishFlush = constants.Z_FINISH): AsyncGener
 }
 
 /** Copies each chunk, because a stream reads ahead while the buffer is reused. */
-function* copiesOf(pieces: Iterable<Buffer>): Generator<Buffer> {
+function* copyChunks(pieces: Iterable<Buffer>): Generator<Buffer> {
   for (const piece of pieces) yield Buffer.from(piece);
 }
 

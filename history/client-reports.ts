@@ -34,7 +34,7 @@ export async function* allReports(folder: string): AsyncGenerator<Buffer> {
 }
 
 /** Returns the watches of all clients, if `path` is a report folder. They only speed up a check, so damaged lines are skipped. */
-export function watchesIn(path: string): readonly Json[] {
+export function readWatches(path: string): readonly Json[] {
   if (!statSync(path, { throwIfNoEntry: false })?.isDirectory()) return [];
   return readdirSync(path)
     .map((name) => join(path, name, 'watch.json'))

@@ -2,7 +2,7 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, test } from 'vitest';
-import { historyAt } from './find.ts';
+import { resolveHistoryPath } from './find.ts';
 import { NoHistoryError } from './malformed.ts';
 
 let folder: string;
@@ -22,23 +22,25 @@ test.each([
   [['jepsen.log', 'results.edn'], 'jepsen.log'],
 ])('in a folder that contains %j, the history file is %s', (names, expected) => {
   createFiles(...names);
-  expect(historyAt(folder)).toBe(join(folder, expected));
+  expect(resolveHistoryPath(folder)).toBe(join(folder, expected));
 });
 
 test("the path of Jepsen's binary file resolves to the history file beside it", () => {
   createFiles('test.jepsen', 'history.edn');
-  expect(historyAt(join(folder, 'test.jepsen'))).toBe(join(folder, 'history.edn'));
+  expect(resolveHistoryPath(join(folder, 'test.jepsen'))).toBe(join(folder, 'history.edn'));
   rmSync(join(folder, 'history.edn'));
-  expect(() => historyAt(join(folder, 'test.jepsen'))).toThrow(/beside test\.jepsen, which is binary/);
+  expect(() => resolveHistoryPath(join(folder, 'test.jepsen'))).toThrow(
+    /beside test\.jepsen, which is binary/,
+  );
 });
 
 test('an explicitly named history file is used whatever its name, and a missing one is reported', () => {
   createFiles('mine');
-  expect(historyAt(join(folder, 'mine'))).toBe(join(folder, 'mine'));
+  expect(resolveHistoryPath(join(folder, 'mine'))).toBe(join(folder, 'mine'));
   mkdirSync(join(folder, 'empty'));
   for (const path of ['empty', 'missing']) {
-    expect(() => historyAt(join(folder, path))).toThrow(NoHistoryError);
-    expect(() => historyAt(join(folder, path))).toThrow(`no history at ${join(folder, path)}`);
+    expect(() => resolveHistoryPath(join(folder, path))).toThrow(NoHistoryError);
+    expect(() => resolveHistoryPath(join(folder, path))).toThrow(`no history at ${join(folder, path)}`);
   }
 });
 
@@ -48,10 +50,10 @@ test('if each client has its own file, the folder is read as one history, and a 
     mkdirSync(join(folder, `client-${client}`));
     writeFileSync(part(client), '');
   }
-  expect(historyAt(folder)).toBe(folder);
+  expect(resolveHistoryPath(folder)).toBe(folder);
   for (const alone of [part(1), join(folder, 'client-1')]) {
-    expect(() => historyAt(alone)).toThrow(/one of 2 clients.*pass the folder/);
+    expect(() => resolveHistoryPath(alone)).toThrow(/one of 2 clients.*pass the folder/);
   }
   rmSync(join(folder, 'client-2'), { recursive: true });
-  expect(historyAt(part(1))).toBe(part(1));
+  expect(resolveHistoryPath(part(1))).toBe(part(1));
 });

@@ -22,12 +22,12 @@ const JEPSEN_BINARY_FILE = /^test\.(jepsen|fressian)$/;
  * Resolves `path` to a history. Accepts a history file, a run folder, an etcd robustness report folder, a Jepsen store
  * folder or its `test.jepsen`, or `-` for standard input. Throws `NoHistoryError`.
  */
-export function historyAt(path: string): string {
+export function resolveHistoryPath(path: string): string {
   if (path === '-') return '/dev/stdin';
   if (!existsSync(path)) throw new NoHistoryError(`no history at ${path}: expected a run folder or a file`);
   if (statSync(path).isDirectory()) {
-    const found = inFolder(path, 'expected a run folder or a file');
-    return found === path ? path : historyAt(found);
+    const found = requireHistoryInFolder(path, 'expected a run folder or a file');
+    return found === path ? path : resolveHistoryPath(found);
   }
   const report = reportFolderOf(path);
   if (report !== undefined) {
@@ -37,19 +37,19 @@ export function historyAt(path: string): string {
     );
   }
   if (!JEPSEN_BINARY_FILE.test(basename(path))) return path;
-  return inFolder(dirname(path), `expected one beside ${basename(path)}, which is binary`);
+  return requireHistoryInFolder(dirname(path), `expected one beside ${basename(path)}, which is binary`);
 }
 
 /** Returns the history file in `folder`, the folder itself if it holds per-client files, or undefined. */
-export function historyIn(folder: string): string | undefined {
+export function findHistoryInFolder(folder: string): string | undefined {
   const found = HISTORY_FILE_NAMES.flatMap((name) =>
     COMPRESSION_SUFFIXES.map((packed) => join(folder, name + packed)),
   ).find(existsSync);
   return found ?? (clientReports(folder).length > 0 ? folder : undefined);
 }
 
-function inFolder(folder: string, expected: string): string {
-  const found = historyIn(folder);
+function requireHistoryInFolder(folder: string, expected: string): string {
+  const found = findHistoryInFolder(folder);
   // Refuse a named pipe or a device that was found in a folder, because reading it could block forever.
   if (found !== undefined && found !== folder && !statSync(found).isFile() && !statSync(found).isDirectory())
     throw new NoHistoryError(`${found} is not a regular file`);

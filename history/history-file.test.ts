@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { gunzipSync } from 'node:zlib';
 import { afterEach, beforeEach, expect, test } from 'vitest';
-import { historyAt } from './find.ts';
+import { resolveHistoryPath } from './find.ts';
 import { AppendedLines, HistoryFile } from './history-file.ts';
 import { hasIndependentLines, readHistory, readOps } from './reader.ts';
 
@@ -35,7 +35,7 @@ test('the run folder and a live reader have every line before, during and after 
   const listings = new Set<string>();
   for (let batch = 0; batch < 20; batch++) {
     expect(follower.read(file.append(batchOf(batch)))).toEqual(linesOf(batch));
-    expect([...readHistory(historyAt(folder))]).toHaveLength((batch + 1) * LINE_COUNT);
+    expect([...readHistory(resolveHistoryPath(folder))]).toHaveLength((batch + 1) * LINE_COUNT);
     listings.add(readdirSync(folder).join(' '));
   }
   file.close();

@@ -9,7 +9,7 @@ const INTEGER_PATTERN = /^-?\d+$/;
 const NUMBER = /^-?\d+(\.\d+)?([eE][+-]?\d+)?$/;
 
 /** Returns the value of an integer of any width, or undefined if `value` is not an integer. */
-export function integerOf(value: Json | undefined): bigint | undefined {
+export function parseInteger(value: Json | undefined): bigint | undefined {
   if (typeof value === 'number') return Number.isInteger(value) ? BigInt(value) : undefined;
   const digits = unwrapTag(value, '#int');
   return typeof digits === 'string' && INTEGER_PATTERN.test(digits) ? BigInt(digits) : undefined;

@@ -16,9 +16,9 @@ export function isReadOnce(path: string): boolean {
 }
 
 /** Returns a file descriptor for the whole content of `path`. The descriptor stays open. */
-export function keptCopy(path: string, signal?: AbortSignal): Promise<number> {
+export function openKeptCopy(path: string, signal?: AbortSignal): Promise<number> {
   let copy = keptCopies.get(path);
-  if (copy === undefined) keptCopies.set(path, (copy = copyOf(path, signal)));
+  if (copy === undefined) keptCopies.set(path, (copy = copyInput(path, signal)));
   return copy;
 }
 
@@ -27,7 +27,7 @@ export function adoptCopy(path: string, fd: number): void {
   keptCopies.set(path, Promise.resolve(fd));
 }
 
-async function copyOf(path: string, signal: AbortSignal | undefined): Promise<number> {
+async function copyInput(path: string, signal: AbortSignal | undefined): Promise<number> {
   const isInput = STDIN_PATHS.has(path);
   if (isInput && fstatSync(0).isFile()) return 0;
   const folder = mkdtempSync(join(tmpdir(), 'faultline-input-'));

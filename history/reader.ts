@@ -1,8 +1,8 @@
 /** Streams the ops of Faultline and third-party histories without loading the file into memory. */
 import { existsSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
-import { chunksOf, hasCompressionMagic, readChunksSync, readRunChunksSync } from './chunks.ts';
-import { detectFormat, parserOf, type FormatName } from './formats/detect.ts';
+import { readChunks, hasCompressionMagic, readChunksSync, readRunChunksSync } from './chunks.ts';
+import { detectFormat, createParser, type FormatName } from './formats/detect.ts';
 import { JsonLinesParser } from './formats/jsonl.ts';
 import type { KeySource, Parser } from './formats/parser.ts';
 import { isRunHistory } from './long.ts';
@@ -26,7 +26,7 @@ export function* readHistory(file: string, onTorn: (torn: TornLine) => void = ()
   const parser = new JsonLinesParser({
     file,
     key: KEY_MEMBER,
-    isOfRun: true,
+    isWrittenByRun: true,
     emit: (op) => ops.push(op),
     onTorn,
     onChange: () => {},
@@ -83,15 +83,15 @@ export async function readOps(
   let parser: Parser | undefined;
   let bytes = 0;
   let cut = false;
-  for await (const chunk of chunksOf(file, () => (cut = true))) {
+  for await (const chunk of readChunks(file, () => (cut = true))) {
     if (chunk.length === 0) continue;
     if (parser === undefined) {
       format = detectFormat(chunk, file);
-      parser = parserOf(format, {
+      parser = createParser(format, {
         file,
         key,
         aliases,
-        isOfRun: isWrittenByRun(file),
+        isWrittenByRun: isWrittenByRun(file),
         emit,
         onTorn,
         onChange,
@@ -121,7 +121,7 @@ export function hasIndependentLines(file: string): boolean {
   const parser = new JsonLinesParser({
     file,
     key: KEY_MEMBER,
-    isOfRun: true,
+    isWrittenByRun: true,
     emit: () => {},
     onTorn: () => {},
     onChange: () => {},

@@ -9,18 +9,18 @@ const CARRIAGE_RETURN = 13;
 
 type Decoder = InstanceType<typeof TextDecoder>;
 
-export async function* utf8Of(
+export async function* toUtf8Chunks(
   chunks: AsyncIterable<Buffer> | Iterable<Buffer>,
   file: string,
 ): AsyncGenerator<Buffer> {
   let hasReturns: boolean | undefined;
-  for await (const chunk of inUtf8(chunks, file)) {
+  for await (const chunk of transcodeToUtf8(chunks, file)) {
     hasReturns ??= chunk.includes(CARRIAGE_RETURN) && !chunk.includes(NEWLINE);
     yield hasReturns ? (chunk.map((byte) => (byte === CARRIAGE_RETURN ? NEWLINE : byte)) as Buffer) : chunk;
   }
 }
 
-async function* inUtf8(
+async function* transcodeToUtf8(
   chunks: AsyncIterable<Buffer> | Iterable<Buffer>,
   file: string,
 ): AsyncGenerator<Buffer> {

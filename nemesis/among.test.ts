@@ -13,7 +13,7 @@ test('a partition among some nodes cuts only the links between them', async () =
   const cut = { fault: 'partition', shape: 'one', direction: 'both', mode: 'stall', timing } as const;
   await scene.run([{ ...cut, among: ['n4', 'n2'] }]);
   const links = scene
-    .of('ok', 'partition.start')
+    .recordsOf('ok', 'partition.start')
     .flatMap(({ value }) => (value as { links: string[] }).links);
   expect(new Set(links)).toEqual(new Set(['n2→n4', 'n4→n2']));
 });
@@ -22,7 +22,7 @@ test('a target is chosen among the named nodes only', async () => {
   const scene = new NemesisFixture(3000);
   await scene.run([{ fault: 'pause', target: 'majority', among: ['n1', 'n3', 'n5'], timing }]);
   const targets = scene
-    .of('ok', 'pause.start')
+    .recordsOf('ok', 'pause.start')
     .map(({ value }) => (value as { targets: string[] }).targets.join());
   expect(new Set(targets)).toEqual(new Set(['n1,n3', 'n1,n5', 'n3,n5']));
 });

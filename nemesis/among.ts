@@ -12,7 +12,7 @@ export function nodeOf(id: string): NodeId {
 }
 
 /** Returns a view of `host` that has only the members of the named groups, in the host's order. */
-export function limitedTo(host: NemesisHost, among: readonly string[] | undefined): NemesisHost {
+export function restrictToGroups(host: NemesisHost, among: readonly string[] | undefined): NemesisHost {
   if (among === undefined) return host;
   const members = [...new Set(among.flatMap((name) => host.groups?.get(name) ?? [name]))];
   return {

@@ -50,7 +50,7 @@ export function branchingOf(
 }
 
 /** Returns the plan or the options of a run that equals the given one before `branch.at`, and differs from then on. */
-export function branched<Run extends { readonly branches?: readonly Branch[] | undefined }>(
+export function withBranch<Run extends { readonly branches?: readonly Branch[] | undefined }>(
   run: Run,
   branch: Branch,
 ): Run {

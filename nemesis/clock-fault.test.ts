@@ -1,6 +1,6 @@
 import type { NemesisEntry } from './faults.ts';
 import { describe, expect, test } from 'vitest';
-import { clockTiming, crashOf, memberNamed, fixedSpan, NemesisFixture } from './testing/scene.ts';
+import { clockTiming, crashEntry, memberNamed, fixedSpan, NemesisFixture } from './testing/scene.ts';
 
 const timing = clockTiming(9999, 1000, 1000);
 const bump = (ms: number, more: object = {}): NemesisEntry => ({
@@ -18,7 +18,7 @@ const drift: NemesisEntry = {
   drift: fixedSpan(-0.1),
   timing,
 };
-const stopValueOf = (scene: NemesisFixture, index = 0) => scene.of('ok', 'clock.stop')[index]!.value;
+const stopValueOf = (scene: NemesisFixture, index = 0) => scene.recordsOf('ok', 'clock.stop')[index]!.value;
 
 test('a clock bump is observed and then healed', async () => {
   const scene = new NemesisFixture(3000, 3);
@@ -35,7 +35,7 @@ test('a clock bump is observed and then healed', async () => {
 test('a clock drift is measured when it ends', async () => {
   const scene = new NemesisFixture(3000);
   await scene.run([drift]);
-  expect(memberNamed(scene.of('ok', 'clock.start')[0]!.value, 'about')).toBe('drift n1 −10 %');
+  expect(memberNamed(scene.recordsOf('ok', 'clock.start')[0]!.value, 'about')).toBe('drift n1 −10 %');
   expect(stopValueOf(scene)).toEqual({
     observed: true,
     evidence: { skewed: { n1: -100 }, after: { n1: 0 } },
@@ -111,17 +111,17 @@ describe('a wrong clock reading is detected', () => {
 
   test('a clock fault that cannot be healed is recorded with an unknown outcome', async () => {
     const scene = new NemesisFixture(3000);
-    scene.host.failing.set('skew n1', 0);
-    const end = scene.clock.sleep(1500).then(() => scene.host.failing.set('skew', 1));
+    scene.host.failingChanges.set('skew n1', 0);
+    const end = scene.clock.sleep(1500).then(() => scene.host.failingChanges.set('skew', 1));
     await scene.run([bump(500)]);
     await end;
-    expect(scene.of('info', 'clock.stop')[0]).toMatchObject({ error: 'skew refused' });
+    expect(scene.recordsOf('info', 'clock.stop')[0]).toMatchObject({ error: 'skew refused' });
     scene.expectHealed(); // the final heal undoes the skew after all
   });
 
   test('a clock fault is not observed if the clock cannot be read', async () => {
     const scene = new NemesisFixture(3000);
-    scene.host.failing.set('clock-error', 9);
+    scene.host.failingChanges.set('clock-error', 9);
     await scene.run([bump(500)]);
     expect(stopValueOf(scene)).toMatchObject({ observed: false, evidence: { error: 'clock-error refused' } });
     scene.expectHealed();
@@ -129,7 +129,7 @@ describe('a wrong clock reading is detected', () => {
 
   test('a clock fault has no effect on a node that is down throughout', async () => {
     const scene = new NemesisFixture(4000);
-    await scene.run([bump(500), crashOf('n1', clockTiming(9999, 2000, 500))]);
+    await scene.run([bump(500), crashEntry('n1', clockTiming(9999, 2000, 500))]);
     expect(stopValueOf(scene)).toMatchObject({
       observed: false,
       idle: true,

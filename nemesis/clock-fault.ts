@@ -13,7 +13,7 @@ import { effectFields, type Fault, type StartOptions } from './fault.ts';
 import { errorText, type ReleaseHold } from './holds.ts';
 import type { Skew } from './host.ts';
 import { targetsInStates, targetText } from './node-fault.ts';
-import { lengthOf, type Random } from './random.ts';
+import { randomDuration, type Random } from './random.ts';
 
 /** Defaults for the mode-specific parameters of an entry. */
 export const CLOCK_DEFAULTS = { offset: fixedSpan(500), drift: fixedSpan(0.02), period: 200 } as const;
@@ -277,7 +277,7 @@ function readingsAsJson(readings: readonly ClockReading[]): { readonly [node: No
 
 /** Picks a random offset. An offset of 0 is replaced by the end of the span that is farther from 0. */
 function offsetOf(offset: Span, random: Random): number {
-  const drawn = lengthOf(offset, random);
+  const drawn = randomDuration(offset, random);
   return drawn === 0 ? largestMagnitude(offset) : drawn;
 }
 

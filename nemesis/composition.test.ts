@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { combineShapes, combineSkews, combineDiskFaults, errorAt } from './composition.ts';
+import { combineShapes, combineSkews, combineDiskFaults, clockErrorAt } from './composition.ts';
 
 test('delays add up, and probabilities combine as independent events', () => {
   const combined = combineShapes([
@@ -17,7 +17,7 @@ test('a combined link shape omits fields that no shape sets', () => {
 test('clock offsets add up, including accumulated drift', () => {
   const drifting = { offset: 0, rate: 1.5, since: 1000 };
   const ahead = { offset: 300, rate: 1, since: 2500 };
-  expect(errorAt(drifting, 3000)).toBe(1000);
+  expect(clockErrorAt(drifting, 3000)).toBe(1000);
   expect(combineSkews([drifting, ahead], 3000)).toEqual({ offset: 1300, rate: 1.5, since: 3000 });
   // Ending one lane's skew keeps the error that the other has accumulated.
   expect(combineSkews([drifting], 3000)).toEqual({ offset: 1000, rate: 1.5, since: 3000 });

@@ -26,14 +26,14 @@ export interface SkewSince extends Skew {
 }
 
 /** Returns how many ms the clock is ahead of the true time at `now`. */
-export function errorAt({ offset, rate, since }: SkewSince, now: number): number {
+export function clockErrorAt({ offset, rate, since }: SkewSince, now: number): number {
   return offset + (rate - 1) * (now - since);
 }
 
 /** Adds the errors and the drifts, so that ending one lane's skew preserves the error accumulated by the others. */
 export function combineSkews(skews: readonly SkewSince[], now: number): SkewSince {
   return {
-    offset: skews.reduce((sum, skew) => sum + errorAt(skew, now), 0),
+    offset: skews.reduce((sum, skew) => sum + clockErrorAt(skew, now), 0),
     rate: Math.max(MIN_CLOCK_RATE, 1 + skews.reduce((sum, { rate }) => sum + (rate - 1), 0)),
     since: now,
   };

@@ -3,7 +3,7 @@ import { describeCut } from './cut.ts';
 import { grudge, shapes } from './grudge.ts';
 import { DIRECTIONS, SHAPES } from './entry.ts';
 import type { Link } from './host.ts';
-import { stream } from './random.ts';
+import { randomStream } from './random.ts';
 
 const links = (text: string): Link[] =>
   text.split(' ').map((link) => {
@@ -36,7 +36,7 @@ test('an isolated node is described as isolated, whatever the order of the cut l
   const nodes = ['n1', 'n2', 'n3', 'n4', 'n5'];
   for (const shape of SHAPES.filter((name) => shapes[name].sided)) {
     for (const direction of DIRECTIONS) {
-      const drawn = grudge(shape, { nodes, direction, random: stream(1, 0, shape), isolated: ['n2'] })!;
+      const drawn = grudge(shape, { nodes, direction, random: randomStream(1, 0, shape), isolated: ['n2'] })!;
       const { isolated } = describeCut([...drawn.links].reverse());
       // If the two sides are equal in size, either may be reported as isolated.
       const other = new Set(drawn.links.flatMap(({ from, to }) => [from, to]));

@@ -26,7 +26,7 @@ export function describeCut(links: readonly Link[]): {
   readonly about: string;
 } {
   const sides = sidesOf(links);
-  if (sides === undefined) return { isolated: [], about: linkByLink(links) };
+  if (sides === undefined) return { isolated: [], about: describeEachLink(links) };
   const { near, far, direction } = sides;
   const isFar = near.includes(CLIENTS) || (!far.includes(CLIENTS) && far.length < near.length);
   if (!isFar) return { isolated: near, about: cutText(near, far, direction) };
@@ -59,7 +59,7 @@ function sidesOf(links: readonly Link[]): PartitionSides | undefined {
   return back === all ? { near, far, direction: 'both' } : undefined;
 }
 
-function linkByLink(links: readonly Link[]): string {
+function describeEachLink(links: readonly Link[]): string {
   const isCut = (from: Endpoint, to: Endpoint): boolean =>
     links.some((link) => link.from === from && link.to === to);
   const told = links.flatMap(({ from, to }) => {

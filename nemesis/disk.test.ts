@@ -1,12 +1,12 @@
 import { describe, expect, test } from 'vitest';
-import { clockTiming, crashOf, diskOf, pauseOf, NemesisFixture } from './testing/scene.ts';
+import { clockTiming, crashEntry, diskEntry, pauseNodeEntry, NemesisFixture } from './testing/scene.ts';
 
 const timing = clockTiming(9999, 1000, 1000);
-const stopValueOf = (scene: NemesisFixture) => scene.of('ok', 'disk.stop')[0]!.value;
+const stopValueOf = (scene: NemesisFixture) => scene.recordsOf('ok', 'disk.stop')[0]!.value;
 
 test('a slow disk is observed through its counters', async () => {
   const scene = new NemesisFixture(3000, 3);
-  await scene.run([diskOf('n1', 'slow', timing)]);
+  await scene.run([diskEntry('n1', 'slow', timing)]);
   expect(scene.transcript().slice(0, 4)).toEqual([
     '1000 nemesis-0 invoke disk.start {"target":"n1","trouble":"slow","delay":50,"for":1000}',
     '1001 nemesis-0 ok disk.start {"about":"slow +50 ms n1","targets":["n1"]}',
@@ -19,10 +19,10 @@ test('a slow disk is observed through its counters', async () => {
 test('a node that halts on a failing disk is restarted on the healthy disk', async () => {
   const scene = new NemesisFixture(3000, 3);
   const seen = scene.clock.sleep(1500).then(() => scene.host.state('n1'));
-  await scene.run([diskOf('n1', 'fail', timing)]);
+  await scene.run([diskEntry('n1', 'fail', timing)]);
   expect(await seen).toBe('halted');
   expect(scene.host.log).toEqual(['1001 trouble n1 fail', '2002 trouble n1 none', '2003 restart n1']);
-  expect(scene.of('ok', 'disk.start')[0]!.value).toMatchObject({ targets: ['n1'], mayHalt: ['n1'] });
+  expect(scene.recordsOf('ok', 'disk.start')[0]!.value).toMatchObject({ targets: ['n1'], mayHalt: ['n1'] });
   // The node synced once and halted before its counters could be read.
   expect(stopValueOf(scene)).toEqual({
     observed: true,
@@ -38,7 +38,7 @@ test('a node that halts on a failing disk is restarted on the healthy disk', asy
 test('a node that keeps running through a disk fault is not restarted', async () => {
   const scene = new NemesisFixture(3000, 3);
   scene.host.survivesDiskFaults = true;
-  await scene.run([diskOf('n1', 'full', timing)]);
+  await scene.run([diskEntry('n1', 'full', timing)]);
   expect(scene.host.log).toEqual(['1001 trouble n1 full', '2002 trouble n1 none']);
   expect(stopValueOf(scene)).toMatchObject({
     observed: true,
@@ -49,8 +49,8 @@ test('a node that keeps running through a disk fault is not restarted', async ()
 
 test('a disk fault is not observed if the node did not use its disk', async () => {
   const scene = new NemesisFixture(3000);
-  scene.host.quiet = true;
-  await scene.run([diskOf('n1', 'slow', timing)]);
+  scene.host.hasIdleDisks = true;
+  await scene.run([diskEntry('n1', 'slow', timing)]);
   expect(stopValueOf(scene)).toMatchObject({ observed: false, idle: true });
   scene.expectHealed();
 });
@@ -58,7 +58,7 @@ test('a disk fault is not observed if the node did not use its disk', async () =
 test('a disk fault that the host did not apply is reported as not observed', async () => {
   const scene = new NemesisFixture(3000);
   scene.host.ignoresFaults = true;
-  await scene.run([diskOf('n1', 'fail', timing)]);
+  await scene.run([diskEntry('n1', 'fail', timing)]);
   expect(stopValueOf(scene)).toMatchObject({ observed: false, evidence: { disks: { n1: { failed: 0 } } } });
   expect(stopValueOf(scene)).not.toHaveProperty('idle');
 });
@@ -68,10 +68,10 @@ describe('together with other lanes', () => {
     const scene = new NemesisFixture(5000);
     scene.host.survivesDiskFaults = true;
     await scene.run([
-      diskOf('n1', 'fail', clockTiming(9999, 3000, 500)),
-      diskOf('n1', 'slow', clockTiming(9999, 1000, 1000)),
+      diskEntry('n1', 'fail', clockTiming(9999, 3000, 500)),
+      diskEntry('n1', 'slow', clockTiming(9999, 1000, 1000)),
     ]);
-    expect(scene.of('ok', 'disk.stop').map(({ value }) => value)).toMatchObject([
+    expect(scene.recordsOf('ok', 'disk.stop').map(({ value }) => value)).toMatchObject([
       { observed: false, idle: true, evidence: { disks: { n1: { slowed: 0 } } } },
       { observed: true },
     ]);
@@ -80,11 +80,11 @@ describe('together with other lanes', () => {
 
   test('a node whose crash ends while its disk fails halts again, and restarts when the disk is healthy', async () => {
     const scene = new NemesisFixture(5000);
-    scene.host.quiet = true; // keep the node from using its disk, so that it is still up when it is crashed
-    void scene.clock.sleep(1200).then(() => (scene.host.quiet = false));
+    scene.host.hasIdleDisks = true; // keep the node from using its disk, so that it is still up when it is crashed
+    void scene.clock.sleep(1200).then(() => (scene.host.hasIdleDisks = false));
     await scene.run([
-      diskOf('n1', 'fail', clockTiming(9999, 3000, 1000)),
-      crashOf('n1', clockTiming(9999, 500, 1100)),
+      diskEntry('n1', 'fail', clockTiming(9999, 3000, 1000)),
+      crashEntry('n1', clockTiming(9999, 500, 1100)),
     ]);
     expect(scene.host.log.map((line) => line.replace(/^\d+ /, ''))).toEqual([
       'trouble n1 fail',
@@ -93,7 +93,7 @@ describe('together with other lanes', () => {
       'trouble n1 none',
       'restart n1',
     ]);
-    expect(scene.of('ok', 'crash.stop')[0]!.value).toMatchObject({
+    expect(scene.recordsOf('ok', 'crash.stop')[0]!.value).toMatchObject({
       observed: true,
       evidence: { after: { n1: 'halted' } },
     });
@@ -103,9 +103,9 @@ describe('together with other lanes', () => {
   test('crashing or pausing a node that a disk fault has halted causes no error', async () => {
     const scene = new NemesisFixture(5000);
     await scene.run([
-      diskOf('n1', 'fail', clockTiming(9999, 1000, 1000)),
-      crashOf('n1', clockTiming(9999, 3000, 1000)), // the target is chosen before the disk fails
-      pauseOf('n1', clockTiming(9999, 500, 1000)),
+      diskEntry('n1', 'fail', clockTiming(9999, 1000, 1000)),
+      crashEntry('n1', clockTiming(9999, 3000, 1000)), // the target is chosen before the disk fails
+      pauseNodeEntry('n1', clockTiming(9999, 500, 1000)),
     ]);
     expect(scene.records.filter(({ type }) => type === 'info')).toEqual([]);
     scene.expectHealed();
@@ -115,8 +115,8 @@ describe('together with other lanes', () => {
     const scene = new NemesisFixture(5000);
     const seen = scene.clock.sleep(2500).then(() => scene.host.state('n1'));
     await scene.run([
-      crashOf('n1', clockTiming(9999, 3000, 500)),
-      diskOf('n1', 'full', clockTiming(9999, 1000, 1000)),
+      crashEntry('n1', clockTiming(9999, 3000, 500)),
+      diskEntry('n1', 'full', clockTiming(9999, 1000, 1000)),
     ]);
     expect(await seen).toBe('down');
     scene.expectHealed();
@@ -126,23 +126,28 @@ describe('together with other lanes', () => {
 test('a node that had exited unexpectedly is not restarted', async () => {
   const scene = new NemesisFixture(3000);
   scene.host.halt('n1');
-  await scene.run([{ fault: 'disk', target: 'all', trouble: 'fail', timing }, diskOf('n1', 'slow', timing)]);
-  expect(scene.of('ok', 'disk.start').map(({ value }) => value)).toContainEqual({ skipped: 'n1 is halted' });
-  expect(scene.host.broken()).toEqual(['n1 halted']);
+  await scene.run([
+    { fault: 'disk', target: 'all', trouble: 'fail', timing },
+    diskEntry('n1', 'slow', timing),
+  ]);
+  expect(scene.recordsOf('ok', 'disk.start').map(({ value }) => value)).toContainEqual({
+    skipped: 'n1 is halted',
+  });
+  expect(scene.host.activeFaults()).toEqual(['n1 halted']);
 });
 
 test('a failed restart is retried at the end', async () => {
   const scene = new NemesisFixture(3000);
-  scene.host.failing.set('restart n1', 2);
-  await scene.run([diskOf('n1', 'fail', timing)]);
-  expect(scene.of('info', 'disk.stop')).toMatchObject([{ error: 'restart refused' }]);
+  scene.host.failingChanges.set('restart n1', 2);
+  await scene.run([diskEntry('n1', 'fail', timing)]);
+  expect(scene.recordsOf('info', 'disk.stop')).toMatchObject([{ error: 'restart refused' }]);
   scene.expectHealed();
 });
 
 test('a disk that cannot be healed keeps its node down, and this is reported', async () => {
   const scene = new NemesisFixture(3000);
-  void scene.clock.sleep(1500).then(() => scene.host.failing.set('trouble', 99));
-  await scene.run([diskOf('n1', 'fail', timing)]);
+  void scene.clock.sleep(1500).then(() => scene.host.failingChanges.set('trouble', 99));
+  await scene.run([diskEntry('n1', 'fail', timing)]);
   expect(scene.records.at(-1)).toMatchObject({ f: 'heal', type: 'info', error: 'trouble refused' });
   expect(scene.host.state('n1')).toBe('halted');
 });

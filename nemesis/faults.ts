@@ -4,7 +4,7 @@
  */
 import { z } from 'zod';
 import type { Json } from '../systems/contract.ts';
-import { limitedTo } from './among.ts';
+import { restrictToGroups } from './among.ts';
 import { clock } from './clock-fault.ts';
 import { crash } from './crash.ts';
 import { delay } from './delay.ts';
@@ -54,7 +54,7 @@ function faultOf<N extends FaultName>(name: N): Fault<EntryOf<N>, EffectOf<N>> {
 }
 
 export function aimFault(entry: NemesisEntry, options: AimOptions): Promise<AimResult<Effect>> {
-  return faultOf(entry.fault).aim(entry, { ...options, host: limitedTo(options.host, entry.among) });
+  return faultOf(entry.fault).aim(entry, { ...options, host: restrictToGroups(options.host, entry.among) });
 }
 
 export function startFault(effect: Effect, options: StartOptions): Promise<ActiveFault> {

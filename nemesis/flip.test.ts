@@ -1,12 +1,19 @@
 import { expect, test } from 'vitest';
 import { parseSchedule } from './recorded.ts';
-import { clockTiming, crashOf, diskOf, memberNamed, flipOf, NemesisFixture } from './testing/scene.ts';
+import {
+  clockTiming,
+  crashEntry,
+  diskEntry,
+  memberNamed,
+  flipEntry,
+  NemesisFixture,
+} from './testing/scene.ts';
 
 const timing = clockTiming(9999, 500, 1000);
 
 test('a bit is flipped while the node is down, a node that detects the damage stays down, and everything else is healed', async () => {
   const scene = new NemesisFixture(3000, 3);
-  await scene.run([flipOf({ node: 'n2' }, timing)]);
+  await scene.run([flipEntry({ node: 'n2' }, timing)]);
   expect(scene.host.log).toEqual(['1001 crash n2', '1002 flip n2']);
   expect(scene.host.state('n2')).toBe('halted');
   const { where } = (scene.host, await bitFlipOfRerun(scene));
@@ -22,7 +29,7 @@ test('a bit is flipped while the node is down, a node that detects the damage st
 /** Returns the bit flip that the same seed produces in a separate run. */
 async function bitFlipOfRerun(like: NemesisFixture): Promise<{ where: number }> {
   const happened = await new NemesisFixture(like.time, like.host.nodes.length).run([
-    flipOf({ node: 'n2' }, timing),
+    flipEntry({ node: 'n2' }, timing),
   ]);
   const { effect } = happened[0]!;
   if (effect.fault !== 'flip') throw new Error('no flip');
@@ -32,8 +39,8 @@ async function bitFlipOfRerun(like: NemesisFixture): Promise<{ where: number }> 
 test('a node that does not notice a flipped bit keeps serving', async () => {
   const scene = new NemesisFixture(3000);
   scene.host.survivesDiskFaults = true;
-  await scene.run([flipOf({ node: 'n2' }, timing)]);
-  expect(scene.of('ok', 'flip.stop')[0]!.value).toMatchObject({
+  await scene.run([flipEntry({ node: 'n2' }, timing)]);
+  expect(scene.recordsOf('ok', 'flip.stop')[0]!.value).toMatchObject({
     observed: true,
     evidence: { after: { n2: 'up' } },
   });
@@ -43,15 +50,15 @@ test('a node that does not notice a flipped bit keeps serving', async () => {
 test('bit flips affect at most a minority of nodes, across a run and all lanes', async () => {
   const scene = new NemesisFixture(20_000, 5);
   await scene.run([
-    flipOf('one', clockTiming(900, 100)),
-    flipOf('minority', clockTiming(900, 100)),
-    flipOf('all', clockTiming(900, 100)),
+    flipEntry('one', clockTiming(900, 100)),
+    flipEntry('minority', clockTiming(900, 100)),
+    flipEntry('all', clockTiming(900, 100)),
   ]);
   const flipped = new Set(
     scene.host.log.filter((line) => line.includes('flip')).map((line) => line.split(' ')[2]),
   );
   expect(flipped.size).toBe(2);
-  const skipped = scene.of('ok', 'flip.start').map(({ value }) => memberNamed(value, 'skipped'));
+  const skipped = scene.recordsOf('ok', 'flip.start').map(({ value }) => memberNamed(value, 'skipped'));
   expect(
     skipped.some((why) =>
       /^n\d, n\d already had a bit flipped; adding n\d.* would exceed a minority$/.test(String(why)),
@@ -62,16 +69,16 @@ test('bit flips affect at most a minority of nodes, across a run and all lanes',
 
 test('no bit is flipped in a cluster of two nodes', async () => {
   const scene = new NemesisFixture(3000, 2);
-  await scene.run([flipOf('one', timing)]);
-  expect(scene.of('ok', 'flip.start')[0]!.value).toEqual({ skipped: 'no minority of 2 nodes' });
+  await scene.run([flipEntry('one', timing)]);
+  expect(scene.recordsOf('ok', 'flip.start')[0]!.value).toEqual({ skipped: 'no minority of 2 nodes' });
 });
 
 test('a flip on an empty disk has no effect, and does not count against the minority', async () => {
   const scene = new NemesisFixture(3000);
-  scene.host.empty.add('n2');
-  await scene.run([flipOf({ node: 'n2' }, timing)]);
-  expect(scene.of('ok', 'flip.start')[0]!.value).toMatchObject({ mayHalt: [] });
-  expect(scene.of('ok', 'flip.stop')[0]!.value).toEqual({
+  scene.host.nodesWithoutData.add('n2');
+  await scene.run([flipEntry({ node: 'n2' }, timing)]);
+  expect(scene.recordsOf('ok', 'flip.start')[0]!.value).toMatchObject({ mayHalt: [] });
+  expect(scene.recordsOf('ok', 'flip.stop')[0]!.value).toEqual({
     observed: false,
     idle: true,
     evidence: { places: { n2: null }, after: { n2: 'up' } },
@@ -82,35 +89,36 @@ test('a flip on an empty disk has no effect, and does not count against the mino
 test('a node that halted on a flipped bit stays down, whatever other faults target it', async () => {
   const scene = new NemesisFixture(8000);
   await scene.run([
-    flipOf({ node: 'n2' }, timing),
-    crashOf('n2', clockTiming(9999, 1500, 500)),
-    diskOf('n2', 'fail', clockTiming(9999, 3000, 900)),
-    crashOf('n2', clockTiming(9999, 500, 6000)),
+    flipEntry({ node: 'n2' }, timing),
+    crashEntry('n2', clockTiming(9999, 1500, 500)),
+    diskEntry('n2', 'fail', clockTiming(9999, 3000, 900)),
+    crashEntry('n2', clockTiming(9999, 500, 6000)),
   ]);
   expect(scene.host.state('n2')).toBe('halted');
   expect(scene.records.filter(({ type }) => type === 'info')).toEqual([]);
-  expect(scene.of('ok', 'crash.start').at(-1)!.value).toEqual({ skipped: 'n2 is halted' });
+  expect(scene.recordsOf('ok', 'crash.start').at(-1)!.value).toEqual({ skipped: 'n2 is halted' });
   scene.expectHealed();
 });
 
 test('a flip that fails midway is undone, except for the flipped bits', async () => {
   const scene = new NemesisFixture(3000);
-  scene.host.failing.set('flip n2', 1).set('flip n1', 1);
-  await scene.run([flipOf('minority', timing)], 3);
-  if (scene.of('info', 'flip.start').length === 0) expect(scene.host.log.join()).not.toMatch(/flip n[12]/);
-  else expect(scene.of('info', 'flip.start')[0]!.error).toBe('flip refused');
+  scene.host.failingChanges.set('flip n2', 1).set('flip n1', 1);
+  await scene.run([flipEntry('minority', timing)], 3);
+  if (scene.recordsOf('info', 'flip.start').length === 0)
+    expect(scene.host.log.join()).not.toMatch(/flip n[12]/);
+  else expect(scene.recordsOf('info', 'flip.start')[0]!.error).toBe('flip refused');
   scene.expectHealed();
 });
 
 test('a replay flips the same bits', async () => {
   const scene = new NemesisFixture(3000);
-  const happened = await scene.run([flipOf('minority', timing)], 5);
+  const happened = await scene.run([flipEntry('minority', timing)], 5);
   const parsed = parseSchedule(JSON.stringify(happened));
   if ('problem' in parsed) throw new Error(parsed.problem);
   const again = new NemesisFixture(3000);
   await again.replay(parsed.schedule);
   const places = (of: NemesisFixture) =>
-    memberNamed(memberNamed(of.of('ok', 'flip.stop')[0]!.value, 'evidence'), 'places');
+    memberNamed(memberNamed(of.recordsOf('ok', 'flip.stop')[0]!.value, 'evidence'), 'places');
   expect(places(again)).toEqual(places(scene));
   expect(Object.keys(places(scene) as object)).toHaveLength(2);
 });

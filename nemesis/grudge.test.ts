@@ -3,7 +3,7 @@ import { describe, expect, test } from 'vitest';
 import { DIRECTIONS, SHAPES, type Direction, type PartitionShape } from './entry.ts';
 import { grudge, linkText, majorityOf, minorityOf, shapes, type Grudge } from './grudge.ts';
 import { CLIENTS } from './host.ts';
-import { stream } from './random.ts';
+import { randomStream } from './random.ts';
 
 const nodeNames = (count: number): string[] => Array.from({ length: count }, (_, index) => `n${index + 1}`);
 
@@ -12,7 +12,7 @@ function drawTestGrudge(
   count: number,
   { seed = 1, direction = 'both' as Direction, isolated = ['n1'] } = {},
 ): Grudge | undefined {
-  return grudge(shape, { nodes: nodeNames(count), direction, random: stream(seed), isolated });
+  return grudge(shape, { nodes: nodeNames(count), direction, random: randomStream(seed), isolated });
 }
 
 /** Returns the nodes from which `node` can still receive, including itself. */

@@ -35,9 +35,9 @@ test(
     const first = await holds.cut(links('n1→n2 n2→n1'), 'stall');
     const second = await holds.cut(links('n1→n2 n1→n3'), 'stall');
     await first();
-    expect(host.broken()).toEqual(['n1→n2 stall', 'n1→n3 stall']);
+    expect(host.activeFaults()).toEqual(['n1→n2 stall', 'n1→n3 stall']);
     await second();
-    expect(host.broken()).toEqual([]);
+    expect(host.activeFaults()).toEqual([]);
     expect(host.log).toEqual([
       '1 cut n1→n2 n2→n1 stall',
       '2 cut n1→n3 stall',
@@ -52,12 +52,12 @@ test(
   withFixture(async ({ host, holds }) => {
     const first = await holds.cut(links('n1→n2'), 'stall');
     const second = await holds.cut(links('n1→n2'), 'reset');
-    expect(host.broken()).toEqual(['n1→n2 stall']);
+    expect(host.activeFaults()).toEqual(['n1→n2 stall']);
     await first();
-    expect(host.broken()).toEqual(['n1→n2 reset']);
+    expect(host.activeFaults()).toEqual(['n1→n2 reset']);
     expect(host.log.filter((line) => line.includes('heal'))).toEqual([]);
     await second();
-    expect(host.broken()).toEqual([]);
+    expect(host.activeFaults()).toEqual([]);
   }),
 );
 
@@ -66,11 +66,11 @@ test(
   withFixture(async ({ host, holds }) => {
     const first = await holds.shape(links('n1→n2 n1→n3'), { delay: 10, jitter: 0 });
     const second = await holds.shape(links('n1→n2'), { delay: 5, jitter: 3 });
-    expect(host.broken()).toEqual(['n1→n2 +15', 'n1→n3 +10']);
+    expect(host.activeFaults()).toEqual(['n1→n2 +15', 'n1→n3 +10']);
     await first();
-    expect(host.broken()).toEqual(['n1→n2 +5']);
+    expect(host.activeFaults()).toEqual(['n1→n2 +5']);
     await second();
-    expect(host.broken()).toEqual([]);
+    expect(host.activeFaults()).toEqual([]);
   }),
 );
 
@@ -94,7 +94,7 @@ test.each<{ name: string; steps: string; states: string }>([
       seen.push(host.state('n1'));
     }
     expect(seen.join(' ')).toBe(states);
-    expect(host.broken()).toEqual([]);
+    expect(host.activeFaults()).toEqual([]);
   })(),
 );
 
@@ -105,28 +105,28 @@ test(
       holds.keep(['n1', 'n2'], 'paused'),
       holds.keep(['n1'], 'down'),
     ]);
-    expect(host.broken()).toEqual(['n1 down', 'n2 paused']);
+    expect(host.activeFaults()).toEqual(['n1 down', 'n2 paused']);
     await Promise.all([pause(), crash(), holds.cut(links('n1→n2'), 'stall').then((release) => release())]);
-    expect(host.broken()).toEqual([]);
+    expect(host.activeFaults()).toEqual([]);
   }),
 );
 
 test(
   'a fault that fails midway is undone, and leaves nothing active',
   withFixture(async ({ host, holds }) => {
-    host.failing.set('crash n2', 1);
+    host.failingChanges.set('crash n2', 1);
     await expect(holds.keep(['n1', 'n2'], 'down')).rejects.toThrow('crash refused');
-    expect(host.broken()).toEqual([]);
+    expect(host.activeFaults()).toEqual([]);
     expect(holds.wanted('n1')).toBe('up');
-    host.failing.set('cut', 1);
+    host.failingChanges.set('cut', 1);
     await expect(holds.cut(links('n1→n2'), 'stall')).rejects.toThrow('cut refused');
     expect(host.log.at(-1)).toContain('heal n1→n2');
-    host.failing.set('cut', 1).set('heal', 1);
+    host.failingChanges.set('cut', 1).set('heal', 1);
     await expect(holds.cut(links('n1→n2'), 'stall')).rejects.toThrow(
       'cut refused; undoing it failed too: heal refused',
     );
     expect(await holds.releaseAll()).toEqual([]);
-    expect(host.broken()).toEqual([]);
+    expect(host.activeFaults()).toEqual([]);
   }),
 );
 
@@ -136,12 +136,12 @@ test(
     const crash = await holds.keep(['n1'], 'down');
     const cut = await holds.cut(links('n2→n3'), 'stall');
     await holds.shape(links('n2→n3'), { delay: 1, jitter: 0 });
-    host.failing.set('restart', 1).set('heal', 1);
+    host.failingChanges.set('restart', 1).set('heal', 1);
     await expect(crash()).rejects.toThrow('restart refused');
     await expect(cut()).rejects.toThrow('heal refused');
-    expect(host.broken()).not.toEqual([]);
+    expect(host.activeFaults()).not.toEqual([]);
     expect(await holds.releaseAll()).toEqual([]);
-    expect(host.broken()).toEqual([]);
+    expect(host.activeFaults()).toEqual([]);
   }),
 );
 
@@ -150,9 +150,9 @@ test(
   withFixture(async ({ host, holds }) => {
     await holds.keep(['n1'], 'paused');
     await holds.cut(links('n2→n3'), 'stall');
-    host.failing.set('resume n1', 2).set('heal', 100);
+    host.failingChanges.set('resume n1', 2).set('heal', 100);
     expect(await holds.releaseAll()).toEqual(['heal refused']);
-    expect(host.broken()).toEqual(['n2→n3 stall']);
+    expect(host.activeFaults()).toEqual(['n2→n3 stall']);
   }),
 );
 
@@ -165,7 +165,7 @@ test(
     host.halt('n2');
     await release();
     expect(await holds.releaseAll()).toEqual([]);
-    expect(host.broken()).toEqual(['n1 halted', 'n2 halted']);
+    expect(host.activeFaults()).toEqual(['n1 halted', 'n2 halted']);
   }),
 );
 

@@ -19,7 +19,13 @@
 import { extendObject } from '../history/extend-object.ts';
 import type { NodeId } from '../systems/contract.ts';
 import type { Clock } from './clock.ts';
-import { combineShapes, combineSkews, combineDiskFaults, errorAt, type SkewSince } from './composition.ts';
+import {
+  combineShapes,
+  combineSkews,
+  combineDiskFaults,
+  clockErrorAt,
+  type SkewSince,
+} from './composition.ts';
 import type { CutMode, DiskFault, Link, NemesisHost, Shape, Skew } from './host.ts';
 import { errorText, SharedHolds, releaseAfterError, type ReleaseHold } from './shared-holds.ts';
 
@@ -72,25 +78,25 @@ export class Holds {
     this.#cuts = new SharedHolds<Link, CutMode>({
       key: linkKey,
       combine: (modes) => modes[0]!,
-      put: (links, mode) => host.cut(links, mode),
+      apply: (links, mode) => host.cut(links, mode),
       clear: (links) => host.heal(links),
     });
     this.#shapes = new SharedHolds<Link, Shape>({
       key: linkKey,
       combine: combineShapes,
-      put: (links, shape) => host.shape(links, shape),
+      apply: (links, shape) => host.shape(links, shape),
       clear: (links) => host.shape(links, null),
     });
     this.#skews = new SharedHolds<NodeId, SkewSince>({
       key: (node) => node,
       combine: (skews) => combineSkews(skews, clock.now()),
-      put: (nodes, { offset, rate }) => forEachNode(nodes, (node) => this.#setSkew(node, { offset, rate })),
+      apply: (nodes, { offset, rate }) => forEachNode(nodes, (node) => this.#setSkew(node, { offset, rate })),
       clear: (nodes) => forEachNode(nodes, (node) => this.#setSkew(node, null)),
     });
     this.#diskFaults = new SharedHolds<NodeId, DiskFault>({
       key: (node) => node,
       combine: combineDiskFaults,
-      put: (nodes, trouble) => forEachNode(nodes, (node) => this.#setDiskFault(node, trouble)),
+      apply: (nodes, trouble) => forEachNode(nodes, (node) => this.#setDiskFault(node, trouble)),
       clear: (nodes) => forEachNode(nodes, (node) => this.#setDiskFault(node, null)),
     });
   }
@@ -190,13 +196,13 @@ export class Holds {
 
   /** Runs the callback `look`, and delays all clock changes until it has finished. */
   whileClocksStay<T>(look: () => Promise<T>): Promise<T> {
-    return this.#skews.whileStill(look);
+    return this.#skews.withoutChanges(look);
   }
 
   /** Returns how many ms ahead of the true time a node's clock should be now, given the applied skew. */
   clockError(node: NodeId): number {
-    const skew = this.#skews.putTo(node);
-    return skew === undefined ? 0 : errorAt(skew, this.#clock.now());
+    const skew = this.#skews.lastAppliedTo(node);
+    return skew === undefined ? 0 : clockErrorAt(skew, this.#clock.now());
   }
 
   /** Marks a node's data as possibly corrupt. Returns false, without marking, if that would exceed `most` nodes. */

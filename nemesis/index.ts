@@ -5,7 +5,7 @@ import { targets as targetsByName } from './targets.ts';
 
 export type { BrokenLink } from './broken-links.ts';
 export { MANUAL_LANE_NAME, type ManualFaults } from './manual.ts';
-export { inLanes, parseSchedule, type RecordedFault, type ScheduledFault } from './recorded.ts';
+export { assignLanes, parseSchedule, type RecordedFault, type ScheduledFault } from './recorded.ts';
 export { runNemesis, runSchedule } from './nemesis.ts';
 
 /** Every fault, with its parameters, its defaults and what it needs of a host. */

@@ -3,7 +3,7 @@
  */
 import type { Json, NodeId } from '../systems/contract.ts';
 import type { Clients } from './clients.ts';
-import { limitedTo, nodeOf } from './among.ts';
+import { restrictToGroups, nodeOf } from './among.ts';
 import type { Branching } from './branching.ts';
 import type { Clock } from './clock.ts';
 import type { Timing } from './entry.ts';
@@ -11,14 +11,14 @@ import type { ActiveFault } from './fault.ts';
 import { aimFault, faults, parametersOf, startFault, type Effect, type NemesisEntry } from './faults.ts';
 import { linkText } from './grudge.ts';
 import { errorText, type Holds } from './holds.ts';
-import { pointText, type HeldNode, type Moment } from './moments/moment.ts';
+import { heldPointText, type HeldNode, type Moment } from './moments/moment.ts';
 import {
   unreachedMomentText,
   releaseIfUnresponsive,
   waitFor,
   type MomentSources,
 } from './moments/waiting.ts';
-import { lengthOf, randomOf, subSeed, type Random } from './random.ts';
+import { randomDuration, createRandom, subSeed, type Random } from './random.ts';
 import type { LaneName, RecordedFault } from './recorded.ts';
 import { timeSlots } from './schedule.ts';
 
@@ -86,7 +86,7 @@ export class Lane {
   }
 
   /** Injects the faults of `entry` until the run is over. */
-  follow(entry: NemesisEntry, seed: number): Promise<void> {
+  runEntry(entry: NemesisEntry, seed: number): Promise<void> {
     const { timing } = entry;
     const times = this.#randomStream(seed, 'times');
     return timing.kind === 'mark' || timing.kind === 'moment'
@@ -184,7 +184,7 @@ export class Lane {
     const { host, clock } = this.#context;
     const { every, after = 0 } = timing;
     const isForTrigger = 'target' in entry && entry.target === 'trigger';
-    const candidates = limitedTo(host, entry.among).nodes.map(nodeOf);
+    const candidates = restrictToGroups(host, entry.among).nodes.map(nodeOf);
     let count = 0;
     do {
       const since = after > 0 ? undefined : clock.now();
@@ -213,12 +213,12 @@ export class Lane {
           await this.#sleepUntil(clock.now() + after);
         }
         if (!this.#allowsFaults) return;
-        const duration = lengthOf(timing.for, times);
+        const duration = randomDuration(timing.for, times);
         await this.inject(entry, { duration, seed, count: count++, trigger, ...(reached && { reached }) });
       } finally {
         if (reached) await reached.held.release();
       }
-      await this.#sleepUntil(clock.now() + lengthOf(every, times));
+      await this.#sleepUntil(clock.now() + randomDuration(every, times));
     } while (!this.#signal.aborted);
     if (count > 0) return;
     const reason =
@@ -301,7 +301,7 @@ export class Lane {
   }
 
   #randomStream(seed: number, label: string): Random {
-    return randomOf(subSeed(seed, `${this.#streamName}/${label}`), this.#context.branching);
+    return createRandom(subSeed(seed, `${this.#streamName}/${label}`), this.#context.branching);
   }
 
   #sleepUntil(ms: number): Promise<void> {
@@ -326,5 +326,5 @@ export class Lane {
 
 /** Formats the exact operation: `before sync wal/0.wal on n1`. */
 function reachedText({ moment, held: { node, at } }: ReachedMoment): string {
-  return `${pointText(moment, at)} on ${node}`;
+  return `${heldPointText(moment, at)} on ${node}`;
 }

@@ -4,7 +4,7 @@ import { linkText } from './grudge.ts';
 import type { ManualFaults } from './manual.ts';
 import { runNemesis, runSchedule } from './nemesis.ts';
 import { parseSchedule } from './recorded.ts';
-import { clockTiming, crashOf, partitionEntry, pauseOf, NemesisFixture } from './testing/scene.ts';
+import { clockTiming, crashEntry, partitionEntry, pauseNodeEntry, NemesisFixture } from './testing/scene.ts';
 
 const alwaysTiming = { kind: 'always' } as const;
 
@@ -12,7 +12,7 @@ const alwaysTiming = { kind: 'always' } as const;
 async function runWithManualFaults(
   scene: NemesisFixture,
   steps: readonly (readonly [at: number, step: (hand: ManualFaults) => void])[],
-  entries = [crashOf('n3', clockTiming(9999, 500, 300))],
+  entries = [crashEntry('n3', clockTiming(9999, 500, 300))],
 ): ReturnType<NemesisFixture['run']> {
   let hand: ManualFaults | undefined;
   const done = (async () => {
@@ -21,7 +21,7 @@ async function runWithManualFaults(
       step(hand!);
     }
   })();
-  const run = runNemesis({ ...scene.setting, entries, seed: 1, onHand: (given) => (hand = given) });
+  const run = runNemesis({ ...scene.context, entries, seed: 1, onManualFaults: (given) => (hand = given) });
   const [happened] = await scene.clock.run(Promise.all([run, done]));
   return happened;
 }
@@ -29,8 +29,8 @@ async function runWithManualFaults(
 test('a manual fault is recorded, observed and healed like any other, in its own lane', async () => {
   const scene = new NemesisFixture(4000, 3);
   const happened = await runWithManualFaults(scene, [
-    [1000, (hand) => expect(hand.start(pauseOf('n2', alwaysTiming))).toBe(true)],
-    [1500, (hand) => expect(hand.start(pauseOf('n1', alwaysTiming))).toBe(false)],
+    [1000, (hand) => expect(hand.start(pauseNodeEntry('n2', alwaysTiming))).toBe(true)],
+    [1500, (hand) => expect(hand.start(pauseNodeEntry('n1', alwaysTiming))).toBe(false)],
     [2000, (hand) => hand.heal()],
     [2500, (hand) => hand.start(partitionEntry(alwaysTiming, { target: { node: 'n1' } }))],
   ]);
@@ -59,7 +59,11 @@ test('a manual fault is recorded, observed and healed like any other, in its own
   const again = new NemesisFixture(4000, 3);
   const offered: ManualFaults[] = [];
   const replayed = await again.clock.run(
-    runSchedule({ ...again.setting, schedule: parsed.schedule, onHand: (hand) => offered.push(hand) }),
+    runSchedule({
+      ...again.context,
+      schedule: parsed.schedule,
+      onManualFaults: (hand) => offered.push(hand),
+    }),
   );
   expect(replayed.map(({ lane, effect }) => [lane, effect.fault])).toEqual([
     [0, 'crash'],
@@ -108,7 +112,7 @@ test('`onLinks` receives the broken links at every change, from the first to the
     } as const,
   ];
   await scene.clock.run(
-    runNemesis({ ...scene.setting, entries, seed: 1, onLinks: (links) => told.push(links) }),
+    runNemesis({ ...scene.context, entries, seed: 1, onLinks: (links) => told.push(links) }),
   );
   const texts = told.map((links) =>
     links.map(({ link, cut, shape }) => `${linkText(link)}${cut ? ` ${cut}` : ''}${shape ? ' slow' : ''}`),

@@ -8,7 +8,7 @@ import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { parseSchedule } from './recorded.ts';
 import { memberNamed, NemesisFixture } from './testing/scene.ts';
-import { draws } from '../testing/same-draws.ts';
+import { caseCount } from '../testing/same-draws.ts';
 
 const timing = fc.oneof(
   fc.record({
@@ -110,7 +110,7 @@ test('any set of lanes takes effect, composes correctly and ends healed', async 
       );
       expect(unobserved, scene.transcript().join('\n')).toEqual([]);
     }),
-    { numRuns: draws(60) },
+    { numRuns: caseCount(60) },
   );
 });
 
@@ -125,7 +125,7 @@ test('after an abort at any time, everything is healed promptly', async () => {
       scene.expectHealed();
       expect(scene.clock.now()).toBeLessThan(at + 1000);
     }),
-    { numRuns: draws(60) },
+    { numRuns: caseCount(60) },
   );
 });
 
@@ -155,11 +155,14 @@ test('with intermittent host failures, each is recorded and everything ends heal
       fc.array(change, { maxLength: 3 }),
       async (entries, seed, changes) => {
         const scene = new NemesisFixture(3000);
-        for (const name of changes) scene.host.failing.set(name, (scene.host.failing.get(name) ?? 0) + 1);
-        const asked = new Map(scene.host.failing);
+        for (const name of changes)
+          scene.host.failingChanges.set(name, (scene.host.failingChanges.get(name) ?? 0) + 1);
+        const asked = new Map(scene.host.failingChanges);
         await scene.run(entries, seed);
         scene.expectHealed();
-        const refused = [...asked].some(([name, times]) => (scene.host.failing.get(name) ?? 0) < times);
+        const refused = [...asked].some(
+          ([name, times]) => (scene.host.failingChanges.get(name) ?? 0) < times,
+        );
         const recorded = scene.records.some(({ error }) => error?.includes('refused'));
         // A refused crash is not recorded if the node halts at the same time, which some faults allow.
         const mayHalt = entries.some(
@@ -168,7 +171,7 @@ test('with intermittent host failures, each is recorded and everything ends heal
         if (recorded || !mayHalt) expect(recorded).toBe(refused);
       },
     ),
-    { numRuns: draws(60) },
+    { numRuns: caseCount(60) },
   );
 });
 
@@ -193,6 +196,6 @@ test('a recorded schedule replays with the same nodes, links and times, also fro
         }
       }
     }),
-    { numRuns: draws(40) },
+    { numRuns: caseCount(40) },
   );
 });

@@ -5,12 +5,12 @@ import type { NemesisRecord } from './lane.ts';
 import { parseSchedule } from './recorded.ts';
 import {
   clockTiming,
-  crashOf,
+  crashEntry,
   partitionEntry,
   memberNamed,
   fixedSpan,
   halvesPartition,
-  pauseOf,
+  pauseNodeEntry,
   NemesisFixture,
 } from './testing/scene.ts';
 
@@ -18,8 +18,8 @@ test('the nemesis records its faults in the history', async () => {
   const scene = new NemesisFixture(4000, 3);
   const happened = await scene.run([
     partitionEntry(clockTiming(1000, 500, 1000), { target: 'leader', direction: 'out' }),
-    pauseOf('n2', clockTiming(9999, 1000, 1200)),
-    crashOf('n2', clockTiming(9999, 1000, 1700)),
+    pauseNodeEntry('n2', clockTiming(9999, 1000, 1200)),
+    crashEntry('n2', clockTiming(9999, 1000, 1700)),
   ]);
   expect(`\n${scene.transcript().slice(0, 13).join('\n')}\n`).toBe(`
 1000 nemesis-0 invoke partition.start {"shape":"one","direction":"out","mode":"stall","target":"leader","for":500}
@@ -72,12 +72,12 @@ test('with two overlapping partitions, each link is healed when neither cuts it'
 test('a delay with `always` is active for the whole run, and healed at its end', async () => {
   const scene = new NemesisFixture(3000);
   await scene.run([{ fault: 'delay', links: 'clients', delay: 5, jitter: 5, timing: { kind: 'always' } }]);
-  expect(scene.of('ok', 'delay.start')[0]).toMatchObject({
+  expect(scene.recordsOf('ok', 'delay.start')[0]).toMatchObject({
     at: 1,
     value: { about: 'links of clients +5–10 ms' },
   });
-  expect(scene.of('invoke', 'delay.stop')[0]!.at).toBe(3000);
-  expect(scene.of('ok', 'delay.stop')[0]).toMatchObject({
+  expect(scene.recordsOf('invoke', 'delay.stop')[0]!.at).toBe(3000);
+  expect(scene.recordsOf('ok', 'delay.stop')[0]).toMatchObject({
     value: { observed: true, evidence: { links: 10 } },
   });
   scene.expectHealed();
@@ -85,9 +85,9 @@ test('a delay with `always` is active for the whole run, and healed at its end',
 
 test('a crash with a duration of zero restarts the node at once', async () => {
   const scene = new NemesisFixture(2000);
-  await scene.run([crashOf('n3', clockTiming(1000, 0, 1000))]);
+  await scene.run([crashEntry('n3', clockTiming(1000, 0, 1000))]);
   expect(scene.host.log).toEqual(['1001 crash n3', '1002 restart n3']);
-  expect(scene.of('ok', 'crash.stop')[0]!.value).toEqual({
+  expect(scene.recordsOf('ok', 'crash.stop')[0]!.value).toEqual({
     observed: true,
     evidence: { killed: { n3: 'down' }, after: { n3: 'up' } },
   });
@@ -105,7 +105,7 @@ test('many lanes do not leak listeners', async () => {
   };
   await scene.run(
     Array.from({ length: 60 }, (_, index) =>
-      index % 2 === 0 ? marked : pauseOf('n1', clockTiming(100, 10)),
+      index % 2 === 0 ? marked : pauseNodeEntry('n1', clockTiming(100, 10)),
     ),
   );
   process.off('warning', hear);
@@ -131,18 +131,18 @@ describe('a fault that waits for a mark', () => {
     }
     await scene.run([onMark]);
     expect(scene.host.log).toEqual(['501 crash n4', '702 restart n4', '2001 crash n2', '2202 restart n2']);
-    expect(memberNamed(scene.of('invoke', 'crash.start')[0]!.value, 'trigger')).toBe('n4');
+    expect(memberNamed(scene.recordsOf('invoke', 'crash.start')[0]!.value, 'trigger')).toBe('n4');
     scene.expectHealed();
   });
 
   test('a fault on a mark is skipped with a reason if no node reaches the mark', async () => {
     const scene = new NemesisFixture(3000);
     await scene.run([onMark]);
-    expect(scene.of('ok', 'crash.start')[0]).toMatchObject({
+    expect(scene.recordsOf('ok', 'crash.start')[0]).toMatchObject({
       at: 3000,
       value: { skipped: 'no node reached voted' },
     });
-    expect(scene.of('invoke', 'crash.stop')).toEqual([]);
+    expect(scene.recordsOf('invoke', 'crash.stop')).toEqual([]);
     scene.expectHealed();
   });
 });
@@ -153,11 +153,11 @@ test('a fault without a target is skipped, with the reason', async () => {
   scene.host.halt('n3');
   await scene.run([
     partitionEntry(clockTiming(9999, 100, 500), { shape: 'isolate-leader' }),
-    pauseOf('n3', clockTiming(9999, 100, 500)),
+    pauseNodeEntry('n3', clockTiming(9999, 100, 500)),
     partitionEntry(clockTiming(9999, 100, 500), { shape: 'minority-third' }),
   ]);
-  const skipped = [...scene.of('ok', 'partition.start'), ...scene.of('ok', 'pause.start')].map(({ value }) =>
-    memberNamed(value, 'skipped'),
+  const skipped = [...scene.recordsOf('ok', 'partition.start'), ...scene.recordsOf('ok', 'pause.start')].map(
+    ({ value }) => memberNamed(value, 'skipped'),
   );
   expect(skipped.sort()).toEqual(['n3 is halted', 'no minority-third of 3 nodes', 'no node leads']);
   expect(scene.records.filter(({ f }) => f.endsWith('.stop'))).toEqual([]);
@@ -168,7 +168,7 @@ describe('a fault that did not take effect is detected', () => {
     const scene = new NemesisFixture(3000);
     scene.host.leaksCutLinks = true;
     await scene.run([partitionEntry(clockTiming(9999, 1000, 1000), { shape: 'link' })]);
-    const { value } = scene.of('ok', 'partition.stop')[0]!;
+    const { value } = scene.recordsOf('ok', 'partition.stop')[0]!;
     expect(value).toMatchObject({ observed: false, evidence: { links: 1, offered: 1000, delivered: 1000 } });
     scene.expectHealed();
   });
@@ -176,8 +176,8 @@ describe('a fault that did not take effect is detected', () => {
   test('a pause is not observed if the paused node answers', async () => {
     const scene = new NemesisFixture(3000);
     scene.host.answersWhilePaused = true;
-    await scene.run([pauseOf('n1', clockTiming(9999, 1000, 1000))]);
-    expect(scene.of('ok', 'pause.stop')[0]!.value).toMatchObject({
+    await scene.run([pauseNodeEntry('n1', clockTiming(9999, 1000, 1000))]);
+    expect(scene.recordsOf('ok', 'pause.stop')[0]!.value).toMatchObject({
       observed: false,
       evidence: { answered: ['n1'] },
     });
@@ -186,9 +186,9 @@ describe('a fault that did not take effect is detected', () => {
 
   test('a partition is not observed if the link counters cannot be read', async () => {
     const scene = new NemesisFixture(3000);
-    scene.host.failing.set('counters ', 99);
+    scene.host.failingChanges.set('counters ', 99);
     await scene.run([halvesPartition(clockTiming(9999, 1000, 1000))]);
-    expect(scene.of('ok', 'partition.stop')[0]!.value).toEqual({
+    expect(scene.recordsOf('ok', 'partition.stop')[0]!.value).toEqual({
       observed: false,
       evidence: { error: 'counters refused' },
     });
@@ -199,19 +199,19 @@ describe('a fault that did not take effect is detected', () => {
 describe('a host that fails', () => {
   test('a fault whose start fails is recorded, undone and tried again next time', async () => {
     const scene = new NemesisFixture(6000);
-    scene.host.failing.set('crash n2', 1);
+    scene.host.failingChanges.set('crash n2', 1);
     await scene.run([{ fault: 'crash', target: 'all', timing: clockTiming(2000, 500) }]);
-    expect(scene.of('info', 'crash.start')).toMatchObject([{ at: 2002, error: 'crash refused' }]);
-    expect(scene.of('ok', 'crash.start').length).toBe(1);
-    expect(scene.of('ok', 'crash.stop').length).toBe(1);
+    expect(scene.recordsOf('info', 'crash.start')).toMatchObject([{ at: 2002, error: 'crash refused' }]);
+    expect(scene.recordsOf('ok', 'crash.start').length).toBe(1);
+    expect(scene.recordsOf('ok', 'crash.stop').length).toBe(1);
     scene.expectHealed();
   });
 
   test('a failed heal is recorded and retried at the end', async () => {
     const scene = new NemesisFixture(3000);
-    scene.host.failing.set('restart n1', 2);
-    await scene.run([crashOf('n1', clockTiming(9999, 500, 1000))]);
-    expect(scene.of('info', 'crash.stop')).toMatchObject([
+    scene.host.failingChanges.set('restart n1', 2);
+    await scene.run([crashEntry('n1', clockTiming(9999, 500, 1000))]);
+    expect(scene.recordsOf('info', 'crash.stop')).toMatchObject([
       { error: 'restart refused', value: { observed: false } },
     ]);
     scene.expectHealed();
@@ -219,10 +219,10 @@ describe('a host that fails', () => {
 
   test('a fault that cannot be healed is reported', async () => {
     const scene = new NemesisFixture(3000);
-    scene.host.failing.set('heal', 99);
+    scene.host.failingChanges.set('heal', 99);
     const happened = await scene.run([
       halvesPartition(clockTiming(9999, 500, 1000)),
-      pauseOf('n1', clockTiming(9999, 500, 1200)),
+      pauseNodeEntry('n1', clockTiming(9999, 500, 1200)),
     ]);
     expect(scene.records.at(-1)).toMatchObject({
       process: 'nemesis',
@@ -237,12 +237,12 @@ describe('a host that fails', () => {
 
   test('a host that never answers does not keep the run from ending', async () => {
     const scene = new NemesisFixture(3000);
-    scene.host.hanging.add('restart');
+    scene.host.hangingChanges.add('restart');
     await scene.run([
-      crashOf('n1', clockTiming(9999, 500, 1000)),
+      crashEntry('n1', clockTiming(9999, 500, 1000)),
       halvesPartition(clockTiming(9999, 500, 1000)),
     ]);
-    expect(scene.of('info', 'crash.stop')[0]!.error).toBe('restarting n1 was not done within 30 s');
+    expect(scene.recordsOf('info', 'crash.stop')[0]!.error).toBe('restarting n1 was not done within 30 s');
     expect(scene.records.at(-1)!.error).toBe('restarting n1 was not done within 30 s');
     expect(scene.host.cuts()).toEqual([]);
     expect(scene.clock.now()).toBeLessThan(200_000);
@@ -252,7 +252,7 @@ describe('a host that fails', () => {
     const effectsFrom = async (firstLane: number) => {
       const scene = new NemesisFixture(30_000);
       const entries = [halvesPartition(clockTiming(2000, 500))];
-      const faults = await scene.clock.run(runNemesis({ ...scene.setting, seed: 1, entries, firstLane }));
+      const faults = await scene.clock.run(runNemesis({ ...scene.context, seed: 1, entries, firstLane }));
       return faults.map(({ effect }) => effect);
     };
     expect(await effectsFrom(5)).toEqual(await effectsFrom(4));
@@ -264,16 +264,16 @@ describe('a host that fails', () => {
       if (entry.f === 'pause.stop') throw new Error('disk full');
     };
     const run = runNemesis({
-      ...scene.setting,
+      ...scene.context,
       record: full,
       seed: 1,
       entries: [
-        pauseOf('n1', clockTiming(9999, 500, 1000)),
+        pauseNodeEntry('n1', clockTiming(9999, 500, 1000)),
         halvesPartition(clockTiming(9999, 20_000, 1000)),
       ],
     });
     await expect(scene.clock.run(run)).rejects.toThrow('disk full');
-    expect(scene.host.broken()).toEqual([]);
+    expect(scene.host.activeFaults()).toEqual([]);
     expect(scene.clock.now()).toBeLessThan(2000);
   });
 });

@@ -47,7 +47,7 @@ export interface NemesisContext {
   /** Called with all cut or shaped links whenever they change. */
   readonly onLinks?: ((links: readonly BrokenLink[]) => void) | undefined;
   /** Receives the interface for manual faults. Not called if a replayed schedule already has manual faults. */
-  readonly onHand?: ((hand: ManualFaults) => void) | undefined;
+  readonly onManualFaults?: ((hand: ManualFaults) => void) | undefined;
 }
 
 export interface NemesisOptions extends NemesisContext {
@@ -73,7 +73,7 @@ export function runNemesis({
 }: NemesisOptions): Promise<readonly RecordedFault[]> {
   return withLanes(setting, (nemesis) =>
     entries.map((entry, index) =>
-      nemesis.lane(firstLane + index, entry.timing.until, index).follow(entry, seed),
+      nemesis.lane(firstLane + index, entry.timing.until, index).runEntry(entry, seed),
     ),
   );
 }
@@ -84,8 +84,8 @@ export function runSchedule({ schedule, ...setting }: ReplayOptions): Promise<re
   for (const fault of [...schedule].sort((a, b) => a.at - b.at)) {
     lanes.set(fault.lane, [...(lanes.get(fault.lane) ?? []), fault]);
   }
-  const { onHand, ...rest } = setting;
-  return withLanes({ ...rest, ...(!lanes.has(MANUAL_LANE_NAME) && { onHand }) }, (nemesis) =>
+  const { onManualFaults, ...rest } = setting;
+  return withLanes({ ...rest, ...(!lanes.has(MANUAL_LANE_NAME) && { onManualFaults }) }, (nemesis) =>
     [...lanes].map(([index, faults]) => nemesis.lane(index).replay(faults)),
   );
 }
@@ -97,7 +97,7 @@ async function withLanes(
 ): Promise<readonly RecordedFault[]> {
   const nemesis = new Nemesis(setting);
   try {
-    const lanes = [...startLanes(nemesis), ...nemesis.byHand()].map((lane) =>
+    const lanes = [...startLanes(nemesis), ...nemesis.startManualLane()].map((lane) =>
       lane.catch((error: unknown) => {
         nemesis.end();
         throw error;
@@ -109,11 +109,11 @@ async function withLanes(
     nemesis.end();
     await nemesis.heal();
   }
-  return nemesis.happened();
+  return nemesis.recordedFaults();
 }
 
 class Nemesis {
-  readonly setting: NemesisContext;
+  readonly context: NemesisContext;
   readonly host: NemesisHost;
   readonly holds: Holds;
   /** Aborts when the run's time is over, the run is ended early or a lane fails. */
@@ -123,7 +123,7 @@ class Nemesis {
   readonly #stopController = new AbortController();
 
   constructor(setting: NemesisContext) {
-    this.setting = setting;
+    this.context = setting;
     const host = withChangeTimeouts(setting.host, setting.clock);
     this.host = setting.onLinks ? reportBrokenLinks(host, setting.onLinks) : host;
     this.holds = new Holds(this.host, setting.clock);
@@ -133,16 +133,16 @@ class Nemesis {
 
   /** Returns a lane that ends at `until`, or else with the run. */
   lane(name: LaneName, until = Infinity, streamName = name): Lane {
-    const { setting, host, holds } = this;
+    const { context, host, holds } = this;
     return new Lane(
       name,
       {
-        ...setting,
+        ...context,
         host,
         holds,
         actions: this.#actions,
-        time: Math.min(setting.time, until),
-        signal: until < setting.time ? this.#signalAt(until) : this.signal,
+        time: Math.min(context.time, until),
+        signal: until < context.time ? this.#signalAt(until) : this.signal,
         onFault: (fault) => this.faults.push(fault),
       },
       streamName,
@@ -152,16 +152,18 @@ class Nemesis {
   /** Returns a signal that aborts at `time`, or with the run. */
   #signalAt(time: number): AbortSignal {
     const over = new AbortController();
-    void this.setting.clock.sleepUntil(time, AbortSignal.any([this.signal])).then(() => over.abort('over'));
+    void this.context.clock.sleepUntil(time, AbortSignal.any([this.signal])).then(() => over.abort('over'));
     return AbortSignal.any([this.signal, over.signal]);
   }
 
-  /** Starts the lane for manual faults, which lasts until the run ends. Returns no lane if `onHand` is not set. */
-  byHand(): readonly Promise<void>[] {
-    const { onHand } = this.setting;
-    if (onHand === undefined) return [];
+  /**
+   * Starts the lane for manual faults, which lasts until the run ends. Returns no lane if `onManualFaults` is not set.
+   */
+  startManualLane(): readonly Promise<void>[] {
+    const { onManualFaults } = this.context;
+    if (onManualFaults === undefined) return [];
     const queue = new ManualFaultQueue();
-    onHand(queue);
+    onManualFaults(queue);
     return [this.#runManualLane(queue, this.lane(MANUAL_LANE_NAME))];
   }
 
@@ -179,7 +181,7 @@ class Nemesis {
   }
 
   async heal(): Promise<void> {
-    const { record } = this.setting;
+    const { record } = this.context;
     const process = 'nemesis';
     let recordFailed: { readonly error: unknown } | undefined;
     try {
@@ -196,12 +198,12 @@ class Nemesis {
     }
   }
 
-  happened(): readonly RecordedFault[] {
-    return [...this.faults].sort((a, b) => a.at - b.at || orderOf(a.lane) - orderOf(b.lane));
+  recordedFaults(): readonly RecordedFault[] {
+    return [...this.faults].sort((a, b) => a.at - b.at || laneSortKey(a.lane) - laneSortKey(b.lane));
   }
 }
 
 /** Sort key that puts the manual lane last. */
-function orderOf(lane: LaneName): number {
+function laneSortKey(lane: LaneName): number {
   return lane === MANUAL_LANE_NAME ? Infinity : lane;
 }

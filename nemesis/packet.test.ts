@@ -47,7 +47,7 @@ test('a packet fault is not observed if it affected no message', async () => {
   const scene = new NemesisFixture(3000);
   scene.host.ignoresFaults = true;
   await scene.run([packetLossEntry()]);
-  expect(scene.of('ok', 'packet.stop')[0]!.value).toMatchObject({
+  expect(scene.recordsOf('ok', 'packet.stop')[0]!.value).toMatchObject({
     observed: false,
     idle: true,
     evidence: { mangled: 0 },
@@ -56,9 +56,9 @@ test('a packet fault is not observed if it affected no message', async () => {
 
 test('a packet fault is not observed if the host has no counters', async () => {
   const scene = new NemesisFixture(3000);
-  scene.host.failing.set('counters', 9);
+  scene.host.failingChanges.set('counters', 9);
   await scene.run([packetLossEntry()]);
-  expect(scene.of('ok', 'packet.stop')[0]!.value).toEqual({
+  expect(scene.recordsOf('ok', 'packet.stop')[0]!.value).toEqual({
     observed: false,
     evidence: { error: 'counters refused' },
   });

@@ -20,5 +20,8 @@ test.each<[string, (now: number) => LinkCounters, object]>([
   const scene = new NemesisFixture(3000, 3);
   scene.host.counters = async (links) => links.map(() => counters(scene.clock.now()));
   await scene.run([partitionEntry(clockTiming(9999, 1000, 1000))]);
-  expect(scene.of('ok', 'partition.stop')[0]?.value).toEqual({ ...outcome, evidence: expect.anything() });
+  expect(scene.recordsOf('ok', 'partition.stop')[0]?.value).toEqual({
+    ...outcome,
+    evidence: expect.anything(),
+  });
 });

@@ -14,17 +14,17 @@ export interface Random {
 }
 
 /** Returns the stream that `seed` and `labels` identify. */
-export function stream(seed: number, ...labels: readonly (string | number)[]): Random {
-  return randomOf(subSeed(seed, labels.join('/')));
+export function randomStream(seed: number, ...labels: readonly (string | number)[]): Random {
+  return createRandom(subSeed(seed, labels.join('/')));
 }
 
-export function randomOf(seed: number, branching?: Branching): Random {
-  const generator = generatorOf(seed, branching);
+export function createRandom(seed: number, branching?: Branching): Random {
+  const generator = createGenerator(seed, branching);
   return { int: (bound) => uniformInt(generator, 0, bound - 1) };
 }
 
 /** Returns the source of a stream. It starts anew at each branch, from `seed` and the seeds of the branches so far. */
-export function generatorOf(seed: number, branching: Branching | undefined): RandomGenerator {
+export function createGenerator(seed: number, branching: Branching | undefined): RandomGenerator {
   let generator = xoroshiro128plus(seed);
   if (branching === undefined) return generator;
   let [passed, current] = [0, seed];
@@ -66,6 +66,6 @@ export function shuffled<T>(items: readonly T[], random: Random): T[] {
 }
 
 /** Returns a random duration in the span: `min` plus a whole number of milliseconds. */
-export function lengthOf({ min, max }: Span, random: Random): number {
+export function randomDuration({ min, max }: Span, random: Random): number {
   return max > min ? min + random.int(Math.floor(max - min) + 1) : min;
 }

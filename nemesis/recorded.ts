@@ -23,7 +23,7 @@ export type LaneName = RecordedFault['lane'];
 export type ScheduledFault = Omit<RecordedFault, 'lane'>;
 
 /** Assigns each fault its own lane, so that faults can overlap. */
-export function inLanes(schedule: readonly ScheduledFault[]): readonly RecordedFault[] {
+export function assignLanes(schedule: readonly ScheduledFault[]): readonly RecordedFault[] {
   return schedule.map((fault, lane) => ({ lane, ...fault }));
 }
 

@@ -1,13 +1,13 @@
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import type { Span, Timing } from './entry.ts';
-import { stream } from './random.ts';
+import { randomStream } from './random.ts';
 import { timeSlots, type TimeSlot } from './schedule.ts';
 
 const fixedSpan = (ms: number): Span => ({ min: ms, max: ms });
 
 function plan(timing: Exclude<Timing, { kind: 'mark' | 'moment' }>, time: number, seed = 1): TimeSlot[] {
-  return [...timeSlots(timing, time, stream(seed, 0, 'times'))];
+  return [...timeSlots(timing, time, randomStream(seed, 0, 'times'))];
 }
 
 test('fixed intervals are measured from start to start, and a fault that would outlast the run is not started', () => {

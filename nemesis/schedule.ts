@@ -3,7 +3,7 @@
  * Does not cover marks and moments, which cannot be known in advance.
  */
 import type { Span, Timing } from './entry.ts';
-import { lengthOf, type Random } from './random.ts';
+import { randomDuration, type Random } from './random.ts';
 
 /** From `at` to `until`, ms since the start of the run; `until` is at most the run's length. */
 export interface TimeSlot {
@@ -32,7 +32,7 @@ export function* timeSlots(
   for (let earliest: number | undefined; ;) {
     const at = startAfter(previous, earliest ?? 0, timing, random);
     if (at >= time) return;
-    const until = at + lengthOf(timing.for, random);
+    const until = at + randomDuration(timing.for, random);
     if (until > time && previous !== undefined) return;
     const slot = { at, until: Math.min(until, time) };
     earliest = yield slot;
@@ -48,7 +48,7 @@ function startAfter(
 ): number {
   if (previous === undefined && after !== undefined) return after;
   const min = Math.min(every.max, Math.max(every.min, Math.ceil(earliest - (previous?.at ?? 0))));
-  const gap = lengthOf({ min, max: every.max }, random);
+  const gap = randomDuration({ min, max: every.max }, random);
   // Advance by at least 1 ms, so that the slots come to an end.
   return previous === undefined ? gap : Math.max(previous.until, previous.at + Math.max(1, gap));
 }

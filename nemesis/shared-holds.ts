@@ -8,7 +8,7 @@ export interface SharedEffect<Thing, Value> {
   key(thing: Thing): string;
   /** Combines the values held on one resource. `held` is in acquisition order and never empty. */
   combine(held: readonly Value[]): Value;
-  put(things: readonly Thing[], value: Value): Promise<void>;
+  apply(things: readonly Thing[], value: Value): Promise<void>;
   clear(things: readonly Thing[]): Promise<void>;
 }
 
@@ -16,7 +16,7 @@ export interface SharedEffect<Thing, Value> {
 export type ReleaseHold = () => Promise<void>;
 
 interface HeldValue<Thing, Value> {
-  readonly things: ReadonlyMap<string, Thing>;
+  readonly resources: ReadonlyMap<string, Thing>;
   readonly value: Value;
 }
 
@@ -26,7 +26,7 @@ interface AppliedValue<Value> {
 }
 
 interface CompletedChange<Thing, Value> {
-  readonly thing: Thing;
+  readonly resource: Thing;
   /** The value last applied, or undefined while a change is in progress or after a change failed. */
   lastApplied: AppliedValue<Value> | undefined;
 }
@@ -49,16 +49,16 @@ export class SharedHolds<Thing, Value> {
   async hold(things: readonly Thing[], value: Value): Promise<ReleaseHold> {
     const { key } = this.#effect;
     const held: HeldValue<Thing, Value> = {
-      things: new Map(things.map((thing) => [key(thing), thing])),
+      resources: new Map(things.map((thing) => [key(thing), thing])),
       value,
     };
     this.#holds.add(held);
     const release: ReleaseHold = () => {
       this.#holds.delete(held);
-      return this.#applyCombined(held.things);
+      return this.#applyCombined(held.resources);
     };
     try {
-      await this.#applyCombined(held.things);
+      await this.#applyCombined(held.resources);
     } catch (error) {
       await releaseAfterError(release, error);
       throw error;
@@ -67,7 +67,7 @@ export class SharedHolds<Thing, Value> {
   }
 
   /** Runs the callback `look`, and delays all changes to resources until it has finished. */
-  whileStill<T>(look: () => Promise<T>): Promise<T> {
+  withoutChanges<T>(look: () => Promise<T>): Promise<T> {
     const turn = this.#lastChange.then(look);
     this.#lastChange = turn.catch(() => undefined);
     return turn;
@@ -76,14 +76,14 @@ export class SharedHolds<Thing, Value> {
   /**
    * Returns the value last applied to a resource, or undefined if the resource is unchanged or its state is unknown.
    */
-  putTo(thing: Thing): Value | undefined {
+  lastAppliedTo(thing: Thing): Value | undefined {
     return this.#changes.get(this.#effect.key(thing))?.lastApplied?.value;
   }
 
   /** Drops every hold and undoes whatever may have been done. */
   async releaseAll(): Promise<void> {
     this.#holds.clear();
-    await this.#applyCombined(new Map([...this.#changes].map(([key, { thing }]) => [key, thing])));
+    await this.#applyCombined(new Map([...this.#changes].map(([key, { resource }]) => [key, resource])));
   }
 
   /** Applies the combined holds to these resources. Calls are serialized, so that two faults never interleave. */
@@ -104,7 +104,7 @@ export class SharedHolds<Thing, Value> {
     for (const [key, thing] of things) {
       const done = this.#changes.get(key);
       const values: Value[] = [];
-      for (const held of this.#holds) if (held.things.has(key)) values.push(held.value);
+      for (const held of this.#holds) if (held.resources.has(key)) values.push(held.value);
       if (values.length === 0) {
         if (done !== undefined) clears.set(key, done);
         continue;
@@ -117,7 +117,7 @@ export class SharedHolds<Thing, Value> {
       if (done?.lastApplied?.text === put.text) continue;
       let all = puts.get(put.text);
       if (all === undefined) puts.set(put.text, (all = { put, group: new Map() }));
-      all.group.set(key, done ?? { thing, lastApplied: undefined });
+      all.group.set(key, done ?? { resource: thing, lastApplied: undefined });
     }
     // Apply before clearing, so that there is no gap when one fault takes over from another.
     for (const { put, group } of puts.values()) {
@@ -125,7 +125,7 @@ export class SharedHolds<Thing, Value> {
         done.lastApplied = undefined;
         this.#changes.set(key, done);
       }
-      await this.#effect.put(heldItems(group), put.value);
+      await this.#effect.apply(heldItems(group), put.value);
       for (const done of group.values()) done.lastApplied = put;
     }
     if (clears.size > 0) {
@@ -136,8 +136,8 @@ export class SharedHolds<Thing, Value> {
   }
 }
 
-function heldItems<Thing>(group: ReadonlyMap<string, { readonly thing: Thing }>): readonly Thing[] {
-  return Array.from(group.values(), ({ thing }) => thing);
+function heldItems<Thing>(group: ReadonlyMap<string, { readonly resource: Thing }>): readonly Thing[] {
+  return Array.from(group.values(), ({ resource }) => resource);
 }
 
 function haveSameItems(a: readonly unknown[], b: readonly unknown[]): boolean {

@@ -1,12 +1,12 @@
 import { expect, test } from 'vitest';
-import { clockTiming, crashOf, pauseOf, NemesisFixture, shutdownOf } from './testing/scene.ts';
+import { clockTiming, crashEntry, pauseNodeEntry, NemesisFixture, shutdownEntry } from './testing/scene.ts';
 
 const timing = clockTiming(9999, 1000, 1000);
-const stopValueOf = (scene: NemesisFixture) => scene.of('ok', 'shutdown.stop')[0]!.value;
+const stopValueOf = (scene: NemesisFixture) => scene.recordsOf('ok', 'shutdown.stop')[0]!.value;
 
 test('a node is shut down, stays down and is restarted', async () => {
   const scene = new NemesisFixture(3000, 3);
-  await scene.run([shutdownOf('n1', timing)]);
+  await scene.run([shutdownEntry('n1', timing)]);
   expect(scene.host.log).toEqual(['1001 shutdown n1', '2002 restart n1']);
   expect(stopValueOf(scene)).toEqual({
     observed: true,
@@ -18,14 +18,14 @@ test('a node is shut down, stays down and is restarted', async () => {
 test('a node that has to be killed does not count as shut down', async () => {
   const scene = new NemesisFixture(3000, 3);
   scene.host.ignoresShutdown = true;
-  await scene.run([shutdownOf('n1', timing)]);
+  await scene.run([shutdownEntry('n1', timing)]);
   expect(stopValueOf(scene)).toMatchObject({ observed: false, evidence: { killed: ['n1'] } });
   scene.expectHealed();
 });
 
 test('a paused node is also shut down, and is paused again after its restart', async () => {
   const scene = new NemesisFixture(5000, 3);
-  await scene.run([pauseOf('n1', clockTiming(9999, 3000, 500)), shutdownOf('n1', timing)]);
+  await scene.run([pauseNodeEntry('n1', clockTiming(9999, 3000, 500)), shutdownEntry('n1', timing)]);
   expect(scene.host.log.map((line) => line.replace(/^\d+ /, ''))).toEqual([
     'pause n1',
     'shutdown n1',
@@ -39,7 +39,7 @@ test('a paused node is also shut down, and is paused again after its restart', a
 
 test('a shutdown has no effect on a node that crashes at the same time', async () => {
   const scene = new NemesisFixture(3000, 3);
-  await scene.run([crashOf('n1', timing), shutdownOf('n1', timing)]);
+  await scene.run([crashEntry('n1', timing), shutdownEntry('n1', timing)]);
   expect(scene.host.log).toEqual(['1001 crash n1', '2002 restart n1']);
   expect(stopValueOf(scene)).toMatchObject({ observed: false, idle: true });
   scene.expectHealed();

@@ -25,7 +25,7 @@ const effectSchema = z
   })
   .readonly();
 
-export function stallOf(clients: readonly number[]): z.infer<typeof effectSchema> {
+export function stallEffect(clients: readonly number[]): z.infer<typeof effectSchema> {
   const about = clients.length > 8 ? `${clients.length} clients` : clients.map((one) => `c${one}`).join(' ');
   return { fault: 'stall', about, clients };
 }
@@ -42,9 +42,9 @@ export const stall: Fault<StallEntry, z.infer<typeof effectSchema>> = {
 
   async aim({ clients: target }, { clients, random }) {
     const all = allClients(clients);
-    if (target === 'all') return { effect: stallOf(all) };
+    if (target === 'all') return { effect: stallEffect(all) };
     const count = target === 'one' ? 1 : 1 + random.int(all.length);
-    return { effect: stallOf(pickNodes(all.map(String), count, random).map(Number)) };
+    return { effect: stallEffect(pickNodes(all.map(String), count, random).map(Number)) };
   },
 
   start: async (effect, { clients }) => holdClients(clients, effect.clients, true),

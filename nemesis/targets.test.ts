@@ -1,7 +1,7 @@
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import type { Target } from './entry.ts';
-import { stream } from './random.ts';
+import { randomStream } from './random.ts';
 import { resolveTarget, type ResolvedTarget } from './targets.ts';
 import { MemoryHost } from './testing/memory-host.ts';
 import { VirtualClock } from './testing/virtual-clock.ts';
@@ -16,7 +16,14 @@ function createFixture(count = 5): {
   const { signal } = new AbortController();
   const resolve = (target: Target, seed = 1, trigger?: string): Promise<ResolvedTarget> =>
     clock.run(
-      resolveTarget(target, { host, clock, signal, trigger, random: stream(seed), leaderRole: 'leader' }),
+      resolveTarget(target, {
+        host,
+        clock,
+        signal,
+        trigger,
+        random: randomStream(seed),
+        leaderRole: 'leader',
+      }),
     );
   return { clock, host, resolve };
 }

@@ -53,7 +53,7 @@ export async function resolveTarget(target: Target, options: TargetOptions): Pro
   const { random, trigger } = options;
   if (typeof target === 'object' && 'role' in target) {
     const members = nodes.includes(target.role) ? [target.role] : options.host.groups?.get(target.role);
-    if (members === undefined) return inRole(target.role, options);
+    if (members === undefined) return pickNodeWithRole(target.role, options);
     const candidates = members.filter((member) => nodes.includes(member) || nodes.includes(nodeOf(member)));
     return candidates.length > 0
       ? { nodes: pickNodes(candidates, 1, random) }
@@ -64,18 +64,18 @@ export async function resolveTarget(target: Target, options: TargetOptions): Pro
   }
   switch (target) {
     case 'one':
-      return orNone(pickNodes(nodes, 1, random), target, options);
+      return nodesOrSkipped(pickNodes(nodes, 1, random), target, options);
     case 'minority':
-      return orNone(pickNodes(nodes, minorityOf(nodes.length), random), target, options);
+      return nodesOrSkipped(pickNodes(nodes, minorityOf(nodes.length), random), target, options);
     case 'majority':
-      return orNone(pickNodes(nodes, majorityOf(nodes.length), random), target, options);
+      return nodesOrSkipped(pickNodes(nodes, majorityOf(nodes.length), random), target, options);
     case 'all':
-      return orNone(nodes, target, options);
+      return nodesOrSkipped(nodes, target, options);
     case 'random':
-      return orNone(pickNodes(nodes, 1 + random.int(nodes.length), random), target, options);
+      return nodesOrSkipped(pickNodes(nodes, 1 + random.int(nodes.length), random), target, options);
     case 'trigger':
       if (trigger === undefined) return { skipped: 'no node reached a mark' };
-      return orNone(
+      return nodesOrSkipped(
         nodes.filter((node) => nodeOf(node) === trigger),
         target,
         options,
@@ -86,7 +86,7 @@ export async function resolveTarget(target: Target, options: TargetOptions): Pro
       const [leader] = search.found;
       if (leader === undefined) return skippedTarget('no node leads', search);
       if (target === 'leader') return { nodes: [leader] };
-      return orNone(
+      return nodesOrSkipped(
         nodes.filter((node) => node !== leader),
         target,
         options,
@@ -95,14 +95,18 @@ export async function resolveTarget(target: Target, options: TargetOptions): Pro
   }
 }
 
-function orNone(chosen: readonly NodeId[], target: NamedTarget, { host }: TargetOptions): ResolvedTarget {
+function nodesOrSkipped(
+  chosen: readonly NodeId[],
+  target: NamedTarget,
+  { host }: TargetOptions,
+): ResolvedTarget {
   return chosen.length > 0
     ? { nodes: chosen }
     : { skipped: `no ${target} among ${host.nodes.length} node${host.nodes.length === 1 ? '' : 's'}` };
 }
 
 /** Picks a random node among those with this role and the highest term. */
-async function inRole(role: string, options: TargetOptions): Promise<ResolvedTarget> {
+async function pickNodeWithRole(role: string, options: TargetOptions): Promise<ResolvedTarget> {
   const { random } = options;
   // Always consume one random value, so that later values depend on the seed and not on timing.
   const place = random.int(RANDOM_RESOLUTION) / RANDOM_RESOLUTION;

@@ -3,7 +3,7 @@ import { expect, test } from 'vitest';
 import type { Timing } from './entry.ts';
 import type { NemesisEntry } from './faults.ts';
 import type { Moment } from './moments/moment.ts';
-import { clockTiming, memberNamed, fixedSpan, pauseOf, NemesisFixture } from './testing/scene.ts';
+import { clockTiming, memberNamed, fixedSpan, pauseNodeEntry, NemesisFixture } from './testing/scene.ts';
 
 const timingAt = (moment: Moment, more: { readonly until?: number } = {}): Timing => ({
   kind: 'moment',
@@ -26,7 +26,7 @@ test.each<[string, Timing]>([
   ['constant', { kind: 'always', until: 3600 }],
 ])('a %s fault is not active after `until`', async (_, timing) => {
   const scene = new NemesisFixture();
-  const last = (await scene.run([pauseOf('n1', timing)])).at(-1)!;
+  const last = (await scene.run([pauseNodeEntry('n1', timing)])).at(-1)!;
   expect(last.until).toBeGreaterThanOrEqual(3500);
   expect(last.until).toBeLessThanOrEqual(3600);
   scene.expectHealed();
@@ -35,7 +35,7 @@ test.each<[string, Timing]>([
 test('a fault at a change of role hits the node that took the role, soon after the change', async () => {
   const scene = withElection();
   await scene.run([pauseEntry(timingAt({ when: 'after', operation: 'role-change', to: 'leader' }))]);
-  const [start] = scene.of('ok', 'pause.start');
+  const [start] = scene.recordsOf('ok', 'pause.start');
   expect(memberNamed(start!.value, 'targets')).toEqual(['n3']);
   expect(start!.at - 2000).toBeGreaterThanOrEqual(0);
   expect(start!.at - 2000).toBeLessThan(150);
@@ -48,7 +48,7 @@ test.each([
 ])('a fault at a change of status is skipped if %s', async (_, timing) => {
   const scene = withElection();
   expect(await scene.run([pauseEntry(timing)])).toEqual([]);
-  expect(memberNamed(scene.of('ok', 'pause.start')[0]!.value, 'skipped')).toMatch(/never came$/);
+  expect(memberNamed(scene.recordsOf('ok', 'pause.start')[0]!.value, 'skipped')).toMatch(/never came$/);
 });
 
 test("a fault that is triggered by an action hits that action's node before the action has ended", async () => {
@@ -62,7 +62,7 @@ test("a fault that is triggered by an action hits that action's node before the 
     timing: clockTiming(9000, 0, 1000),
   };
   await scene.run([action, pauseEntry(timingAt({ when: 'during', operation: 'action' }))]);
-  const [start] = scene.of('ok', 'pause.start');
+  const [start] = scene.recordsOf('ok', 'pause.start');
   expect(memberNamed(start!.value, 'targets')).toEqual(['n2']);
-  expect(start!.at).toBeLessThan(scene.of('ok', 'do.start')[0]!.at);
+  expect(start!.at).toBeLessThan(scene.recordsOf('ok', 'do.start')[0]!.at);
 });

@@ -2,7 +2,7 @@
  * Repeats a final read until it has returned every acknowledged append, so that replica lag is not reported as data
  * loss.
  */
-import { identity } from '../checkers/identity.ts';
+import { identityKey } from '../checkers/identity.ts';
 import { listSteps } from '../checkers/transactions/durability.ts';
 import { keyOf } from '../checkers/transactions/steps.ts';
 import { isList } from '../history/json.ts';
@@ -21,13 +21,13 @@ export function awaitingAppends(generator: Generator): Generator {
       if (completion.type !== 'ok') return;
       for (const step of listSteps(invocation.value).appends) {
         const key = keyOf(step);
-        missing.set(key, (missing.get(key) ?? new Set<number | string>()).add(identity(step[2] ?? null)));
+        missing.set(key, (missing.get(key) ?? new Set<number | string>()).add(identityKey(step[2] ?? null)));
       }
     },
     isSettled(invocation, completion) {
       const left = listSteps(completion.value).reads.filter((step) => {
         const [elements, list] = [missing.get(keyOf(step)), step[2]];
-        for (const element of isList(list) ? list : []) elements?.delete(identity(element));
+        for (const element of isList(list) ? list : []) elements?.delete(identityKey(element));
         return elements !== undefined && elements.size > 0;
       });
       return left.length === 0 && (generator.isSettled?.(invocation, completion) ?? true);

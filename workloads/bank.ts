@@ -35,7 +35,7 @@ class BankGenerator implements Generator {
   constructor({ keys, ops }: WorkloadOptions, random: Random) {
     this.#weights = new Weights(ops, Object.keys(FUNCTIONS));
     this.#random = random;
-    this.#accounts = accountsOf(keys);
+    this.#accounts = accountCount(keys);
   }
 
   next(): Invocation {
@@ -59,7 +59,7 @@ function fromClient({ f }: Invocation, { value, ...completion }: Completion): Co
 
 /** Maps bank operations to transactions. Each account is stored as a list of its credits and debits. */
 function inTransactions({ keys }: Pick<WorkloadOptions, 'keys'>): ClientTranslation {
-  const accounts = Array.from({ length: accountsOf(keys) }, (_, at) => accountName(at));
+  const accounts = Array.from({ length: accountCount(keys) }, (_, at) => accountName(at));
   return {
     toClient({ f, value }) {
       if (f === 'read') return { f: 'txn', value: accounts.map((account) => ['r', account, null]) };
@@ -88,7 +88,7 @@ function inTransactions({ keys }: Pick<WorkloadOptions, 'keys'>): ClientTranslat
   };
 }
 
-function accountsOf(keys: number): number {
+function accountCount(keys: number): number {
   return Math.max(2, keys);
 }
 

@@ -17,7 +17,7 @@ const FAULTS = 'nemesis: [{ fault: partition, shape: clients, every: 2s, for: 60
 describe.each(OBJECTS)('%s', (object) => {
   test('a correct system is valid, also when clients are cut off from it', async () => {
     for (const seed of [1, 2, 3]) {
-      const { verdict, checks } = await simulate(planOf(catalogue, object, { seed, more: FAULTS }));
+      const { verdict, checks } = await simulate(planOf(catalogue, object, { seed, extraYaml: FAULTS }));
       expect(verdict, JSON.stringify(checks)).toBe('valid');
     }
   });

@@ -6,7 +6,7 @@ import { formatProblems, type Plan } from '../harness/plan/index.ts';
 import { resolvePlan } from '../harness/plan/resolve.ts';
 import { stringifyPlan } from '../harness/plan/stringify.ts';
 import { simulate } from '../harness/runner/run-in-memory.ts';
-import { randomOf } from '../nemesis/random.ts';
+import { createRandom } from '../nemesis/random.ts';
 import { catalogueOf } from './testing/plans.ts';
 import { needsExplicitValues, ownWorkload, defaultFunctions, type OwnWorkload } from './own.ts';
 
@@ -67,7 +67,7 @@ describe.each(Object.keys(models).filter((name) => name !== 'multi-register'))('
   const workload = ownWorkload(own);
 
   test('each generated operation is legal for the model if all earlier outcomes are unknown', () => {
-    const generator = workload.generator({ keys: 2, ops: workload.functions }, randomOf(1));
+    const generator = workload.generator({ keys: 2, ops: workload.functions }, createRandom(1));
     const { init, step } = workload.model!;
     const states = new Map<string | undefined, unknown>();
     const drawn = new Set<string>();
@@ -88,7 +88,7 @@ test("generated values follow the plan's value specification", () => {
   const drawnWith = (value: OwnWorkload['functions'][string]['value']) => {
     const own: OwnWorkload = { model: 'set', functions: { add: { weight: 1, value } } };
     const workload = ownWorkload(own);
-    const generator = workload.generator({ keys: 1, ops: workload.functions }, randomOf(3));
+    const generator = workload.generator({ keys: 1, ops: workload.functions }, createRandom(3));
     return new Set(Array.from({ length: 100 }, () => generator.next(0).value));
   };
   expect(drawnWith(['a', 'b'])).toEqual(new Set(['a', 'b']));

@@ -15,7 +15,7 @@ const vocabulary: Vocabulary = {
   value: (n) => n,
 };
 
-const CLIENT_WORDS: { readonly [f: string]: string } = { read: 'get', write: 'put', cas: 'cas' };
+const CLIENT_FUNCTION_NAMES: { readonly [f: string]: string } = { read: 'get', write: 'put', cas: 'cas' };
 
 export const register: Workload = {
   name: 'register',
@@ -23,7 +23,7 @@ export const register: Workload = {
   functions: { read: 5, write: 3, cas: 2 },
   defaultKeys: 5,
   needs: ['get', 'put'],
-  words: CLIENT_WORDS,
+  words: CLIENT_FUNCTION_NAMES,
   checks: ['linearizable'],
   generator: (options, random) => new KeyedGenerator(vocabulary, options, random),
   toClient,
@@ -32,7 +32,7 @@ export const register: Workload = {
 };
 
 function toClient({ f, key, value }: Invocation): Invocation {
-  const word = CLIENT_WORDS[f];
+  const word = CLIENT_FUNCTION_NAMES[f];
   if (word === undefined) throw new RangeError(`this workload has no function ${f}`);
   const words = { f: word, ...(key !== undefined && { key }) };
   if (value === undefined) return words;

@@ -2,7 +2,7 @@
  * The change stream workload. Writers put unique values and delete keys, while a few watchers follow all keys. A watcher
  * outlives the client that opened its stream, and any client may poll that stream.
  */
-import { itemsOf, positionAfter, positionOf } from '../checkers/streams/items.ts';
+import { parseItems, positionAfter, parsePosition } from '../checkers/streams/items.ts';
 import { extendObject } from '../history/extend-object.ts';
 import type { Completion, Invocation } from '../systems/contract.ts';
 import { keyName } from './objects.ts';
@@ -31,7 +31,7 @@ export const watch: Workload = {
   fromClient({ f }, completion) {
     if (completion.type !== 'ok' || !['put', 'delete', 'batch'].includes(f)) return completion;
     // Always set a value, or the history would record the operation's argument as its result.
-    return extendObject(completion, { value: positionOf(completion.value) ?? completion.value ?? null });
+    return extendObject(completion, { value: parsePosition(completion.value) ?? completion.value ?? null });
   },
 };
 
@@ -95,14 +95,14 @@ class WatchGenerator implements Generator {
 
   completed({ f, key }: Invocation, { type, value }: Completion): void {
     if (type === 'ok' && ['put', 'delete', 'batch'].includes(f))
-      this.#newestPosition = Math.max(this.#newestPosition, positionOf(value) ?? 0);
+      this.#newestPosition = Math.max(this.#newestPosition, parsePosition(value) ?? 0);
     const watcher = this.#watchers.find(({ stream }) => stream === key);
     if (watcher === undefined) return;
     watcher.isBusy = false;
     if (f === 'close' || (f === 'open' && type === 'fail')) watcher.state = 'closed';
     else watcher.state = type === 'ok' ? 'open' : 'broken';
     if (f !== 'poll' || type !== 'ok') return;
-    for (const item of itemsOf(value) ?? []) {
+    for (const item of parseItems(value) ?? []) {
       watcher.next = positionAfter(item, watcher.next);
       if (!('ended' in item)) continue;
       watcher.state = 'broken';
@@ -121,7 +121,7 @@ class WatchGenerator implements Generator {
 
   isSettled({ f, key }: Invocation, { value }: Completion): boolean {
     if (f !== 'poll') return true;
-    const items = itemsOf(value) ?? [];
+    const items = parseItems(value) ?? [];
     const before = this.#watchers.find(({ stream }) => stream === key)?.next ?? 0;
     const next = items.reduce((position, item) => positionAfter(item, position), before);
     return this.#newestPosition === 0 || next > this.#newestPosition || items.some((item) => 'ended' in item);

@@ -5,15 +5,15 @@
 interface AgendaEntry<T> {
   readonly at: number;
   readonly order: number;
-  readonly what: T;
+  readonly item: T;
 }
 
 export class Agenda<T> {
   readonly #heap: AgendaEntry<T>[] = [];
   #scheduledCount = 0;
 
-  add(at: number, what: T): void {
-    const entry = { at, order: this.#scheduledCount++, what };
+  add(at: number, item: T): void {
+    const entry = { at, order: this.#scheduledCount++, item };
     let hole = this.#heap.push(entry) - 1;
     while (hole > 0) {
       const parent = (hole - 1) >> 1;

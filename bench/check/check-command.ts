@@ -2,7 +2,7 @@
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { fileURLToPath } from 'node:url';
-import { childrenCpuMs, processTreeOf, memoryOf } from './proc.ts';
+import { childrenCpuMs, processTreeOf, readResidentMemory } from './proc.ts';
 import type { Round } from './round.ts';
 
 const CLI_PATH = fileURLToPath(new URL('../../harness/cli/main.js', import.meta.url));
@@ -34,7 +34,7 @@ async function timeCommand(program: string, args: readonly string[], output?: Bu
     const family = processTreeOf(child.pid!);
     peakBytes = Math.max(
       peakBytes,
-      family.reduce((sum, pid) => sum + (memoryOf(pid, 'VmHWM') ?? 0), 0),
+      family.reduce((sum, pid) => sum + (readResidentMemory(pid, 'VmHWM') ?? 0), 0),
     );
   }, POLL_INTERVAL_MS);
   const [code] = (await once(child, 'close')) as [number | null];

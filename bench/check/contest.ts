@@ -4,7 +4,7 @@
  */
 import { spawn } from 'node:child_process';
 import { createInterface } from 'node:readline';
-import { memoryOf } from './proc.ts';
+import { readResidentMemory } from './proc.ts';
 import { eventSchema, type LoadedEvent, type Round } from './round.ts';
 
 export interface Limits {
@@ -53,7 +53,7 @@ export async function runContestant(
   let deadline = performance.now() + LOAD_SECONDS * 1000;
   const look = setInterval(() => {
     if (performance.now() > deadline) stop({ kind: 'timeout', seconds: limits.seconds });
-    const bytes = (child.pid !== undefined && memoryOf(child.pid, 'VmRSS')) || 0;
+    const bytes = (child.pid !== undefined && readResidentMemory(child.pid, 'VmRSS')) || 0;
     peakBytes = Math.max(peakBytes, bytes);
     if (bytes > limits.bytes) stop({ kind: 'memory', bytes: limits.bytes });
   }, POLL_INTERVAL_MS);

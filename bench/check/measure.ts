@@ -49,7 +49,7 @@ export interface MedianMeasurements {
 }
 
 export interface ResourceUse {
-  /** Wall time and CPU time. See `timeOf`. */
+  /** Wall time and CPU time. See `estimateIdleMachineMs`. */
   readonly ms: number;
   readonly cpuMs: number;
   /** Memory added by the check, and peak memory of the whole process. */
@@ -148,7 +148,7 @@ async function measureContestant(
  * Returns an upper bound in ms for the time on an idle machine: the smaller of wall time, which includes other
  * processes' work, and CPU time, which includes helper threads.
  */
-export function timeOf({ ms, cpuMs }: ResourceUse): number {
+export function estimateIdleMachineMs({ ms, cpuMs }: ResourceUse): number {
   return Math.min(ms, cpuMs);
 }
 

@@ -18,7 +18,7 @@ export interface SimulatedObject {
 }
 
 /** Returns an object that supports these operations. */
-export function objectWith(functions: readonly string[]): SimulatedObject {
+export function createSimulatedObject(functions: readonly string[]): SimulatedObject {
   if (functions.includes('enqueue')) return new Queue();
   return functions.includes('add') ? new GrowingSet() : new SimulatedRegister();
 }

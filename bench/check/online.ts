@@ -28,7 +28,7 @@ function isMaker(value: unknown): value is MakeOnline {
 }
 
 /** Event ids are invocation indexes, as in `OperationPairing`, which also supplies the outputs. */
-export function eventsOf(history: readonly Op[]): OnlineEvent[] {
+export function toOnlineEvents(history: readonly Op[]): OnlineEvent[] {
   const pairing = new OperationPairing(kv() as Model);
   for (const op of history) pairing.push(op);
   const operations = pairing.finish().recording.partitions.flatMap(({ operations }) => operations);

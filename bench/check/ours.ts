@@ -16,8 +16,8 @@ import {
 import { z } from 'zod';
 import { OperationPairing } from '../../checkers/linearizable/operations.ts';
 import { readHistory } from '../../history/reader.ts';
-import { eventsOf, findOnlineChecker, pushAll } from './online.ts';
-import { resetPeakMemory, memoryOf } from './proc.ts';
+import { toOnlineEvents, findOnlineChecker, pushAll } from './online.ts';
+import { resetPeakMemory, readResidentMemory } from './proc.ts';
 import type { ContestantEvent, Round } from './round.ts';
 
 const Options = z.object({
@@ -105,7 +105,7 @@ function loadOfflineCheck(model: Model, file: string): LoadedCase {
 function loadOnlineCheck(model: Model, file: string): LoadedCase | undefined {
   const make = findOnlineChecker(porcupine);
   if (!make) return undefined;
-  const events = eventsOf([...readHistory(file)]);
+  const events = toOnlineEvents([...readHistory(file)]);
   return {
     subject: () => {
       const { checker, verdict } = pushAll(make, model, events);
@@ -127,7 +127,7 @@ function measureRound(phase: Round['phase'], subject: TimedFunction): Round {
   const { held, ...outcome } = subject(phase);
   const ms = performance.now() - start;
   const { user, system } = process.cpuUsage(before);
-  const peakBytes = memoryOf('self', 'VmHWM') ?? process.resourceUsage().maxRSS * 1024;
+  const peakBytes = readResidentMemory('self', 'VmHWM') ?? process.resourceUsage().maxRSS * 1024;
   let heldBytes: number | undefined;
   if (held !== undefined && phase === 'cold') {
     collectGarbage();

@@ -4,7 +4,7 @@ import { readFileSync, writeFileSync } from 'node:fs';
 type MemoryField = 'VmRSS' | 'VmHWM';
 
 /** Returns the current (`VmRSS`) or peak (`VmHWM`) resident memory in bytes. */
-export function memoryOf(pid: number | 'self', field: MemoryField): number | undefined {
+export function readResidentMemory(pid: number | 'self', field: MemoryField): number | undefined {
   try {
     const kilobytes = new RegExp(`${field}:\\s+(\\d+) kB`).exec(readFileSync(`/proc/${pid}/status`, 'utf8'));
     return kilobytes ? Number(kilobytes[1]) * 1024 : undefined;
@@ -37,16 +37,16 @@ const TICK_MS = 10;
 
 /** Returns the CPU time of all the process's threads, in ms. */
 export function processorTimeOf(pid: number): number | undefined {
-  return timeAt(pid, 11);
+  return readCpuTime(pid, 11);
 }
 
 /** Returns the CPU time of this process's children that have exited, in ms. */
 export function childrenCpuMs(): number {
-  return timeAt(process.pid, 13) ?? 0;
+  return readCpuTime(process.pid, 13) ?? 0;
 }
 
 /** Adds the user time in `field` and the system time after it. */
-function timeAt(pid: number, field: number): number | undefined {
+function readCpuTime(pid: number, field: number): number | undefined {
   try {
     const stat = readFileSync(`/proc/${pid}/stat`, 'utf8');
     // The second field is the program's name in parentheses, which may itself contain spaces and parentheses.

@@ -7,10 +7,10 @@
  * half never do.
  */
 import { xoroshiro128plus } from 'pure-rand/generator/xoroshiro128plus';
-import { opOf } from '../../history/formats/op-of.ts';
+import { createOp } from '../../history/formats/op-of.ts';
 import type { Json, Op } from '../../history/op.ts';
 import { Agenda } from './agenda.ts';
-import { objectWith, type ObjectResponse } from './objects.ts';
+import { createSimulatedObject, type ObjectResponse } from './objects.ts';
 
 export interface TrafficSettings {
   readonly seed: number;
@@ -61,7 +61,7 @@ export function* simulate(
   const { operations, clients, keys, unknown } = traffic;
   const draw = new RandomChoices(traffic);
   const agenda = new Agenda<SimulationStep>();
-  const objects = Array.from({ length: keys }, () => objectWith(Object.keys(traffic.weights)));
+  const objects = Array.from({ length: keys }, () => createSimulatedObject(Object.keys(traffic.weights)));
   const names = objects.map((_, key) => (keys === 1 ? undefined : `k${key + 1}`));
   let processes = 0;
   for (; processes < clients; processes++) {
@@ -73,7 +73,7 @@ export function* simulate(
   let index = 0;
   let invoked = 0;
   for (let planned = agenda.next(); planned; planned = agenda.next()) {
-    const { at, what: step } = planned;
+    const { at, item: step } = planned;
     const time = Math.round(at * NS_PER_TIME_UNIT);
     if (step.kind === 'invoke') {
       if (invoked++ >= operations) continue;
@@ -82,7 +82,7 @@ export function* simulate(
       const { f, value } = draw.invocation(client.lastValueByKey.get(key) ?? null);
       const open: PendingOperation = { client, index, f, key, value, answer: undefined };
       const { process } = client;
-      yield opOf(index++, time, process, 'invoke', f, names[key], value, undefined, undefined);
+      yield createOp(index++, time, process, 'invoke', f, names[key], value, undefined, undefined);
       const latency = draw.latency();
       if (draw.fraction() >= unknown) {
         agenda.add(at + draw.fraction() * latency, { kind: 'apply', open });
@@ -105,13 +105,23 @@ export function* simulate(
         continue;
       case 'complete': {
         const answer = open.answer!;
-        yield opOf(index++, time, process, answer.type, f, names[key], answer.value, undefined, answer.error);
+        yield createOp(
+          index++,
+          time,
+          process,
+          answer.type,
+          f,
+          names[key],
+          answer.value,
+          undefined,
+          answer.error,
+        );
         const learned = answer.value ?? (answer.type === 'ok' ? valueAfter(f, value) : undefined);
         if (learned !== undefined) client.lastValueByKey.set(key, learned);
         break;
       }
       case 'give-up':
-        yield opOf(index++, time, process, 'info', f, names[key], undefined, undefined, 'timeout');
+        yield createOp(index++, time, process, 'info', f, names[key], undefined, undefined, 'timeout');
         client.process = processes++;
     }
     agenda.add(at + draw.fraction() * CLIENT_PAUSE, { kind: 'invoke', client });

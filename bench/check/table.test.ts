@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import type { ResourceUse, CaseMeasurement } from './measure.ts';
-import { byDistance, formatRow } from './table.ts';
+import { missedGoalLines, formatRow } from './table.ts';
 
 const resourceUse = (ms: number, cpuMs = ms): ResourceUse => ({
   ms,
@@ -51,7 +51,7 @@ test('the benchmark table highlights a wrong verdict', () => {
 });
 
 test('missed benchmark goals are listed farthest first, with unfinished cases on top and unmeasured ones omitted', () => {
-  expect(byDistance([fastCase, unavailableCase, slowCase, partlyDecidedCase])).toEqual([
+  expect(missedGoalLines([fastCase, unavailableCase, slowCase, partlyDecidedCase])).toEqual([
     '',
     '0 of 3 cases with goals meet them; farthest from them:',
     '  not reached  time: slow',

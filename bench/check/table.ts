@@ -1,5 +1,10 @@
 /** Formats the benchmark results: the table, and the list of missed goals. */
-import { timeOf, type ResourceUse, type MedianMeasurements, type CaseMeasurement } from './measure.ts';
+import {
+  estimateIdleMachineMs,
+  type ResourceUse,
+  type MedianMeasurements,
+  type CaseMeasurement,
+} from './measure.ts';
 
 const COLUMNS = [74, 10, 10, 10, 18, 14, 10, 10] as const;
 
@@ -23,18 +28,18 @@ export function formatRow(measured: CaseMeasurement): string {
       : (seconds(ours.warm) ?? (ours.cold ? '' : describeEnd(ours))),
     seconds(ours.cold) ?? '',
     formatMemory(ours),
-    ours.commandCpuMs === undefined ? noteOf(ours) : cpuOf(ours, peer),
+    ours.commandCpuMs === undefined ? formatNote(ours) : formatCpuTimes(ours, peer),
     peer ? (seconds(peer.warm) ?? seconds(peer.cold) ?? describeEnd(peer)) : '',
     peer ? formatMemory(peer) : '',
     times ? ratioText(times) : '',
   );
   const missed = goalDistances(measured).filter(({ distance }) => distance > 1);
-  const notes = missed.map(({ what, distance }) => `${what} ${distanceText(distance)}`);
+  const notes = missed.map(({ description, distance }) => `${description} ${distanceText(distance)}`);
   return [line, ...(wrong === undefined ? [] : [`WRONG: ${wrong}`]), notes.join(', ')].join(' ').trimEnd();
 }
 
 /** Lists the cases that miss a goal, worst first. */
-export function byDistance(all: readonly CaseMeasurement[]): readonly string[] {
+export function missedGoalLines(all: readonly CaseMeasurement[]): readonly string[] {
   const missed = all
     .flatMap((measured) => goalDistances(measured).map((distance) => ({ name: measured.name, ...distance })))
     .filter(({ distance }) => distance > 1)
@@ -46,12 +51,14 @@ export function byDistance(all: readonly CaseMeasurement[]): readonly string[] {
   return [
     '',
     `${withGoals - names.size} of ${withGoals} cases with goals meet them; farthest from them:`,
-    ...missed.map(({ name, what, distance }) => `${distanceText(distance).padStart(13)}  ${what}: ${name}`),
+    ...missed.map(
+      ({ name, description, distance }) => `${distanceText(distance).padStart(13)}  ${description}: ${name}`,
+    ),
   ];
 }
 
 interface GoalDistance {
-  readonly what: string;
+  readonly description: string;
   /**
    * Returns the factor by which the measurement misses the goal: above 1 for a miss, and infinite if there is no
    * measurement.
@@ -63,20 +70,24 @@ function goalDistances({ goals, ours, decided }: CaseMeasurement): readonly Goal
   if (ours.end.kind === 'unavailable') return [];
   const figure = ours.warm ?? ours.cold;
   const all: (readonly [string, number | undefined, number | undefined])[] = [
-    ['time', figure && timeOf(figure) / 1000, goals.seconds],
+    ['time', figure && estimateIdleMachineMs(figure) / 1000, goals.seconds],
     ['memory', ours.cold && ours.cold.addedBytes / 1e6, goals.megabytes],
-    ['time with counterexample', ours.explained && timeOf(ours.explained) / 1000, goals.explainedSeconds],
+    [
+      'time with counterexample',
+      ours.explained && estimateIdleMachineMs(ours.explained) / 1000,
+      goals.explainedSeconds,
+    ],
     ['counterexample', ours.counterexample, goals.counterexample],
   ];
   return [
     ...all.flatMap(([what, value = Infinity, goal]) =>
-      goal === undefined ? [] : [{ what, distance: value / goal }],
+      goal === undefined ? [] : [{ description: what, distance: value / goal }],
     ),
     ...(goals.eventsPerSecond !== undefined
-      ? [{ what: 'events/s', distance: goals.eventsPerSecond / (eventsPerSecond(ours) ?? 0) }]
+      ? [{ description: 'events/s', distance: goals.eventsPerSecond / (eventsPerSecond(ours) ?? 0) }]
       : []),
     ...(goals.decided !== undefined && decided
-      ? [{ what: 'decided', distance: (goals.decided * decided.of) / decided.count }]
+      ? [{ description: 'decided', distance: (goals.decided * decided.of) / decided.count }]
       : []),
   ];
 }
@@ -89,14 +100,14 @@ function alignColumns(...cells: string[]): string {
 }
 
 /** Formats the CPU time of a command, and after it that of the peer. */
-function cpuOf(...all: readonly (MedianMeasurements | undefined)[]): string {
+function formatCpuTimes(...all: readonly (MedianMeasurements | undefined)[]): string {
   const times = all.flatMap((figures) => figures?.commandCpuMs ?? []);
   return `CPU ${times.map((ms) => (ms / 1000).toFixed(2)).join(' / ')} s`;
 }
 
 /** Formats the counterexample's time and size, or an online check's throughput and retained memory. */
-function noteOf({ explained, counterexample, heldBytes, ...rest }: MedianMeasurements): string {
-  if (explained) return `${timeText(timeOf(explained))}, ${counterexample ?? 'no'} ops`;
+function formatNote({ explained, counterexample, heldBytes, ...rest }: MedianMeasurements): string {
+  if (explained) return `${timeText(estimateIdleMachineMs(explained))}, ${counterexample ?? 'no'} ops`;
   const rate = eventsPerSecond(rest);
   if (heldBytes === undefined || rate === undefined) return '';
   return `${Math.round(rate / 1000)}k/s, ${(heldBytes / 1e6).toFixed(1)} MB`;
@@ -105,11 +116,13 @@ function noteOf({ explained, counterexample, heldBytes, ...rest }: MedianMeasure
 /** Counts calls and returns as separate events. */
 function eventsPerSecond({ warm, cold, operations }: MedianMeasurements): number | undefined {
   const figure = warm ?? cold;
-  return figure && operations !== undefined ? (2 * operations * 1000) / timeOf(figure) : undefined;
+  return figure && operations !== undefined
+    ? (2 * operations * 1000) / estimateIdleMachineMs(figure)
+    : undefined;
 }
 
 function seconds(figure: ResourceUse | undefined): string | undefined {
-  return figure && timeText(timeOf(figure));
+  return figure && timeText(estimateIdleMachineMs(figure));
 }
 
 function timeText(ms: number): string {

@@ -3,7 +3,7 @@ import { readdirSync, readFileSync } from 'node:fs';
 import { processorTimeOf } from '../check/proc.ts';
 
 /** Returns the process's total CPU time in ms, or undefined if it is unavailable. */
-export function processorTimeAt(directory: string): number | undefined {
+export function processorTimeInDirectory(directory: string): number | undefined {
   for (const pid of processIds()) {
     try {
       if (readFileSync(`/proc/${pid}/cmdline`, 'utf8').includes(`${directory}"`)) return processorTimeOf(pid);

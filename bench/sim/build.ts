@@ -15,30 +15,30 @@ const EXPLORE_OPTIONS = { watched: false, explained: false, measured: false };
 /** Names of the module that exports `simulate` in different releases. */
 const SIMULATE_MODULE_NAMES = ['run-in-memory', 'simulate'];
 
-function moduleIn(folder: string, ...path: readonly string[]): string {
+function harnessModulePath(folder: string, ...path: readonly string[]): string {
   return join(resolve(folder), 'dist', 'harness', ...path);
 }
 
 /** Returns the path of the module that exports `simulate`, or undefined if the folder has no build. */
-export function runnerIn(folder: string): string | undefined {
-  return SIMULATE_MODULE_NAMES.map((name) => moduleIn(folder, 'runner', `${name}.js`)).find((file) =>
+export function findRunnerModule(folder: string): string | undefined {
+  return SIMULATE_MODULE_NAMES.map((name) => harnessModulePath(folder, 'runner', `${name}.js`)).find((file) =>
     existsSync(file),
   );
 }
 
 /** Loads the build of another release from its checkout. */
-export async function buildIn(folder: string): Promise<Build> {
+export async function loadBuild(folder: string): Promise<Build> {
   const files = [
-    moduleIn(folder, 'plan', 'index.js'),
-    moduleIn(folder, 'plan', 'resolve.js'),
-    runnerIn(folder)!,
+    harnessModulePath(folder, 'plan', 'index.js'),
+    harnessModulePath(folder, 'plan', 'resolve.js'),
+    findRunnerModule(folder)!,
   ];
   const modules = await Promise.all(files.map((file) => import(pathToFileURL(file).href) as Promise<object>));
   return Object.assign({}, ...modules) as Build;
 }
 
 /** Returns a runner that simulates seeds of `seconds` virtual seconds, as `explore` does. */
-export async function seedsOf(
+export async function createSeedRunner(
   seconds: number,
   build: Build = OUR_BUILD,
 ): Promise<{ readonly families: number; run(seed: number): ReturnType<Build['simulate']> }> {

@@ -3,7 +3,7 @@
  * mostly measure changes in that load. Each seed counts with its best time over several rounds.
  */
 import { execaNode, getEachMessage, sendMessage } from 'execa';
-import { buildIn, seedsOf } from './build.ts';
+import { loadBuild, createSeedRunner } from './build.ts';
 
 /** Number of process pairs, since JIT compilation varies between processes. */
 const PROCESS_PAIRS = 3;
@@ -85,7 +85,10 @@ async function startSeedServer(
 
 /** Runs in a child process. Simulates each seed received and replies with the elapsed time. */
 export async function serveSeeds(folder: string | undefined): Promise<void> {
-  const seeds = await seedsOf(MEASURED_SECONDS, folder === undefined ? undefined : await buildIn(folder));
+  const seeds = await createSeedRunner(
+    MEASURED_SECONDS,
+    folder === undefined ? undefined : await loadBuild(folder),
+  );
   const messages = getEachMessage();
   await sendMessage(0);
   for await (const seed of messages) {

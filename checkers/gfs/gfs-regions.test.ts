@@ -6,7 +6,7 @@ import type { ObjectsDetails } from '../objects/objects.ts';
 import { MAX_STALENESS_NS } from './staleness.ts';
 import { judge } from '../testing/judge.ts';
 import { ops } from '../testing/ops.ts';
-import { drawnCalls, simulate, formatHistory } from '../testing/simulate.ts';
+import { arbitraryCalls, simulate, formatHistory } from '../testing/simulate.ts';
 
 /** The staleness bound in ms: a read that begins this long after a write's acknowledgement must see the write. */
 const MAX_STALENESS_MS = MAX_STALENESS_NS / 1e6;
@@ -293,7 +293,7 @@ function isValid(history: readonly Op[]): boolean {
 /** Histories with a unique value per write, and times that put some reads beyond the staleness bound. */
 const histories = fc
   .record({
-    drawn: drawnCalls({ write: fc.constant(undefined), read: fc.constant(undefined) }, 9),
+    drawn: arbitraryCalls({ write: fc.constant(undefined), read: fc.constant(undefined) }, 9),
     steps: fc.array(fc.constantFrom(1, MAX_STALENESS_NS / 4, MAX_STALENESS_NS), {
       minLength: 40,
       maxLength: 40,

@@ -22,8 +22,8 @@
 import { formatValue } from '../../history/notation.ts';
 import type { Json, Op } from '../../history/op.ts';
 import { firstOfEachKind } from '../anomalies.ts';
-import { identity } from '../identity.ts';
-import { counted, listed, type TruncatedList } from '../listed.ts';
+import { identityKey } from '../identity.ts';
+import { formatCount, toTruncatedList, type TruncatedList } from '../listed.ts';
 import { MalformedOpError, Objects, type Judgement, type ObjectJudge } from '../objects/objects.ts';
 import { MAX_STALENESS_NS } from './staleness.ts';
 
@@ -105,7 +105,7 @@ class RegionJudge implements ObjectJudge<RegionDetails> {
     if (invocation.f !== 'write') return;
     const { value, index } = invocation;
     if (value === undefined || value === null) throw new MalformedOpError(invocation, 'expected a value');
-    const name = identity(value);
+    const name = identityKey(value);
     if (this.#writes.has(name))
       throw new MalformedOpError(invocation, 'expected a value that is written once');
     this.#writes.set(name, { invoked: index, ended: Infinity, failed: false, earlyReads: [] });
@@ -116,7 +116,7 @@ class RegionJudge implements ObjectJudge<RegionDetails> {
       if (completion.type === 'ok') this.#read(invocation, completion);
       return;
     }
-    const write = this.#writes.get(identity(invocation.value ?? null));
+    const write = this.#writes.get(identityKey(invocation.value ?? null));
     if (!write || completion.type === 'info') return;
     write.ended = completion.index;
     if (completion.type === 'fail') {
@@ -137,7 +137,7 @@ class RegionJudge implements ObjectJudge<RegionDetails> {
       acknowledged: this.#acknowledgements.length,
       reads: this.#reads,
       bounded: this.#boundedReadCount,
-      bad: listed(bad, (read) => read),
+      bad: toTruncatedList(bad, (read) => read),
     };
     if (bad[0]) {
       const anomalies = firstOfEachKind(
@@ -151,7 +151,7 @@ class RegionJudge implements ObjectJudge<RegionDetails> {
       };
     }
     if (this.#reads === 0) return { verdict: 'unknown', summary: 'no read succeeded', details };
-    const summary = `${counted(this.#reads, 'read')}, each with an allowed value`;
+    const summary = `${formatCount(this.#reads, 'read')}, each with an allowed value`;
     return { verdict: 'valid', summary, details };
   }
 
@@ -167,7 +167,7 @@ class RegionJudge implements ObjectJudge<RegionDetails> {
       if (floor) this.#badReads.push({ ...bad, why: 'lost' });
       return;
     }
-    const write = this.#writes.get(identity(value));
+    const write = this.#writes.get(identityKey(value));
     if (!write) {
       this.#badReads.push({ ...bad, why: 'nowhere', after: null });
       return;
@@ -230,5 +230,5 @@ function describeBadRead({ read, value, why, write, after, other }: BadRead): st
 }
 
 function moreReadsText(count: number): string {
-  return count === 0 ? '' : `; and ${counted(count, 'more such read')}`;
+  return count === 0 ? '' : `; and ${formatCount(count, 'more such read')}`;
 }

@@ -6,7 +6,7 @@ import { recordAppend, type RecordDetails } from './record-append.ts';
 import { MAX_STALENESS_NS } from './staleness.ts';
 import { judge } from '../testing/judge.ts';
 import { ops } from '../testing/ops.ts';
-import { drawnCalls, simulate, formatHistory } from '../testing/simulate.ts';
+import { arbitraryCalls, simulate, formatHistory } from '../testing/simulate.ts';
 
 /** The staleness bound in ms: a read that begins this long after an append's acknowledgement must see the record. */
 const MAX_STALENESS_MS = MAX_STALENESS_NS / 1e6;
@@ -148,7 +148,7 @@ function appendTo(
 
 const histories = fc
   .record({
-    drawn: drawnCalls({ append: fc.constant(undefined), records: fc.constant(undefined) }, 9),
+    drawn: arbitraryCalls({ append: fc.constant(undefined), records: fc.constant(undefined) }, 9),
     steps: fc.array(fc.constantFrom(1, MAX_STALENESS_NS / 4, MAX_STALENESS_NS), {
       minLength: 40,
       maxLength: 40,

@@ -15,8 +15,8 @@ import { formatValue } from '../../history/notation.ts';
 import { isList } from '../../history/json.ts';
 import type { Json, Op } from '../../history/op.ts';
 import { firstOfEachKind } from '../anomalies.ts';
-import { identity } from '../identity.ts';
-import { counted, listed, type TruncatedList } from '../listed.ts';
+import { identityKey } from '../identity.ts';
+import { formatCount, toTruncatedList, type TruncatedList } from '../listed.ts';
 import { MalformedOpError, Objects, type Judgement, type ObjectJudge } from '../objects/objects.ts';
 import { MAX_STALENESS_NS } from './staleness.ts';
 
@@ -89,7 +89,7 @@ class RecordJudge implements ObjectJudge<RecordDetails> {
     if (invocation.f !== 'append') return;
     const { value: record, index } = invocation;
     if (record === undefined || record === null) throw new MalformedOpError(invocation, 'expected a record');
-    const name = identity(record);
+    const name = identityKey(record);
     if (this.#appends.has(name))
       throw new MalformedOpError(invocation, 'expected a record that is appended once');
     this.#appends.set(name, { invoked: index, record, isPending: true, failed: false, earlyReads: [] });
@@ -107,7 +107,7 @@ class RecordJudge implements ObjectJudge<RecordDetails> {
       acknowledged: this.#acknowledgedAppends.length,
       reads: this.#reads,
       duplicates: this.#duplicates,
-      bad: listed(bad, (one) => one),
+      bad: toTruncatedList(bad, (one) => one),
     };
     const more = bad.length > 1 ? `; and ${bad.length - 1} more` : '';
     if (bad[0]) {
@@ -117,12 +117,12 @@ class RecordJudge implements ObjectJudge<RecordDetails> {
       return { verdict: 'invalid', summary: `${describeBadRecord(bad[0])}${more}`, anomalies, details };
     }
     if (this.#reads === 0) return { verdict: 'unknown', summary: 'no read succeeded', details };
-    const summary = `${counted(this.#acknowledgedAppends.length, 'record')} acknowledged and found at their offsets, in ${counted(this.#reads, 'read')}`;
+    const summary = `${formatCount(this.#acknowledgedAppends.length, 'record')} acknowledged and found at their offsets, in ${formatCount(this.#reads, 'read')}`;
     return { verdict: 'valid', summary, details };
   }
 
   #recordAppend(invocation: Op, completion: Op): void {
-    const name = identity(invocation.value ?? null);
+    const name = identityKey(invocation.value ?? null);
     const append = this.#appends.get(name);
     if (!append || completion.type === 'info') return;
     append.isPending = false;
@@ -149,7 +149,7 @@ class RecordJudge implements ObjectJudge<RecordDetails> {
     const at = new Map<number, number | string>();
     let end = -1;
     for (const [offset, record] of entries) {
-      const name = identity(record);
+      const name = identityKey(record);
       const append = this.#appends.get(name);
       const bad = { record, offset, append: append?.invoked ?? null, read };
       if (!append) this.#badRecords.push({ ...bad, why: 'nowhere' });

@@ -9,7 +9,7 @@ import { relative } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import type { Json, Op } from '../../history/op.ts';
 import type { Broken, Invariant, NodeSample } from '../../systems/contract.ts';
-import { sampleOf } from './samples.ts';
+import { parseNodeSample } from './samples.ts';
 
 export type MakeInvariant = () => Invariant;
 
@@ -51,7 +51,7 @@ export class Breaches {
 
   /** Takes the next op of the history and returns any new violations. */
   push(op: Op): readonly InvariantViolation[] {
-    const sample = sampleOf(op);
+    const sample = parseNodeSample(op);
     return sample === undefined ? [] : this.#observeSample(sample);
   }
 

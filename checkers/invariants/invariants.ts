@@ -11,7 +11,7 @@ import type { Json, Op } from '../../history/op.ts';
 import { MalformedHistoryError, Pairing } from '../pairing.ts';
 import type { Checker, CheckResult } from '../types.ts';
 import { Breaches, type InvariantViolation, type MakeInvariant } from './breaches.ts';
-import { InGroups } from './status/in-groups.ts';
+import { PerGroupInvariant } from './status/in-groups.ts';
 
 export interface SystemInvariants {
   /** The system's name. */
@@ -108,7 +108,7 @@ export class Invariants implements Checker {
   #untestedInvariants(): ReadonlyMap<string, { readonly why: string; readonly isDefault: boolean }> {
     return new Map(
       this.#breaches.all.flatMap(({ invariant }) => {
-        if (!(invariant instanceof InGroups)) return [];
+        if (!(invariant instanceof PerGroupInvariant)) return [];
         const why = invariant.missingEvidence();
         return why === undefined ? [] : [[invariant.name, { why, isDefault: invariant.isDefault }] as const];
       }),
@@ -126,7 +126,7 @@ export class Invariants implements Checker {
         ? 'the history does not name its system'
         : `${this.#systemInvariants.system} has no invariants`;
     }
-    if (all.every(({ invariant }) => invariant instanceof InGroups)) {
+    if (all.every(({ invariant }) => invariant instanceof PerGroupInvariant)) {
       const asked = [...this.#untestedInvariants()].find(([, { isDefault }]) => !isDefault);
       return asked && `${asked[0]} was not checked: ${asked[1].why}`;
     }

@@ -4,7 +4,7 @@ import type { Json, Op } from '../../history/op.ts';
 import type { NodeSample } from '../../systems/contract.ts';
 
 /** Returns undefined for any other op. */
-export function sampleOf({ process, f, node, value, time, index }: Op): NodeSample | undefined {
+export function parseNodeSample({ process, f, node, value, time, index }: Op): NodeSample | undefined {
   if (process !== 'host' || f !== 'node.status' || node === undefined) return undefined;
   const state = memberOf(value, 'state');
   return {

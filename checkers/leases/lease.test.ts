@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import type { Op } from '../../history/op.ts';
-import { randomOf } from '../../nemesis/random.ts';
-import { draws } from '../../testing/same-draws.ts';
+import { createRandom } from '../../nemesis/random.ts';
+import { caseCount } from '../../testing/same-draws.ts';
 import type { BreachDetails } from '../breaches.ts';
 import { LeaseChecker, type LeaseOptions } from './lease.ts';
 
@@ -58,7 +58,7 @@ function isPossible(left: readonly Call[], now = 0, lock = { holder: -1, expires
  * Generates the calls of three lock holders, each with some of an acquire, a renewal and a release, at random times.
  */
 function randomCalls(seed: number, longest: number, hasTokens: boolean): readonly Call[] {
-  const { int } = randomOf(seed);
+  const { int } = createRandom(seed);
   return [0, 1, 2].flatMap((holder) => {
     let time = 5 * holder + int(5);
     const functions = (['acquire', 'renew', 'release'] as const).filter(
@@ -84,7 +84,7 @@ test.for([true, false])(
   { tags: ['drawn'] },
   (hasTokens) => {
     const verdicts = new Set<string>();
-    for (let seed = 1; seed <= draws(10_000); seed++) {
+    for (let seed = 1; seed <= caseCount(10_000); seed++) {
       const calls = randomCalls(seed, 5, hasTokens);
       const { verdict, summary } = check(calls);
       verdicts.add(verdict);
@@ -98,7 +98,7 @@ test.for([true, false])(
   'a lease history of instantaneous operations is valid only if a correct server can produce it (fencing tokens: %s)',
   { tags: ['drawn'] },
   (hasTokens) => {
-    for (let seed = 1; seed <= draws(10_000); seed++) {
+    for (let seed = 1; seed <= caseCount(10_000); seed++) {
       const calls = randomCalls(seed, 0, hasTokens);
       if (check(calls).verdict === 'valid') expect(isPossible(calls), JSON.stringify(calls)).toBe(true);
     }

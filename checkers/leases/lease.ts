@@ -5,7 +5,7 @@
  */
 import type { Op } from '../../history/op.ts';
 import { resultForBreaches } from '../breaches.ts';
-import { counted } from '../listed.ts';
+import { formatCount } from '../listed.ts';
 import { MalformedOpError } from '../objects/objects.ts';
 import { Pairing } from '../pairing.ts';
 import type { Checker, CheckResult } from '../types.ts';
@@ -58,8 +58,8 @@ export class LeaseChecker implements Checker {
     if (guard === 'token' && !hasTokens)
       return checkResult('unknown', '`guard: token` needs tokens, and acquire returned none');
     const refused = resources.reduce((sum, resource) => sum + resource.refused, 0);
-    const guarded = guard === 'token' ? `; the guard refused ${counted(refused, 'late write')}` : '';
-    const count = counted(handovers, 'handover');
+    const guarded = guard === 'token' ? `; the guard refused ${formatCount(refused, 'late write')}` : '';
+    const count = formatCount(handovers, 'handover');
     if (isTimed)
       return checkResult('valid', `${count}, none before the previous lease could have ended${guarded}`);
     if (!hasTokens)

@@ -8,7 +8,7 @@ import type {
 } from 'porcupine-ts';
 import { withoutTags } from '../../history/notation.ts';
 import type { Json, ProcessId } from '../../history/op.ts';
-import { counted } from '../listed.ts';
+import { formatCount } from '../listed.ts';
 import type { CheckResult, Verdict } from '../types.ts';
 import type { RecordedOperations } from './recorded-operations.ts';
 
@@ -83,7 +83,10 @@ export function withoutVerdict(summary: string): CheckResult {
 }
 
 /** Builds the check's result from the results of the keys. `found.keys` must not be empty. */
-export function resultOf(model: Model, found: Omit<LinearizableDetails, 'model' | 'initial'>): CheckResult {
+export function buildCheckResult(
+  model: Model,
+  found: Omit<LinearizableDetails, 'model' | 'initial'>,
+): CheckResult {
   const details: LinearizableDetails = {
     model: model.name,
     ...(model.describeState && { initial: model.describeState(model.init()) }),
@@ -172,7 +175,7 @@ export function resultSummary({ keys, operations, segmented }: LinearizableDetai
   const named = key === '' ? '' : ` on key ${JSON.stringify(key)}`;
   switch (verdict) {
     case 'valid':
-      return `${counted(operations, 'operation')} on ${counted(keys.length, 'key')} ${operations === 1 ? 'is' : 'are'} linearizable${segmented ? ' (checked in segments)' : ''}`;
+      return `${formatCount(operations, 'operation')} on ${formatCount(keys.length, 'key')} ${operations === 1 ? 'is' : 'are'} linearizable${segmented ? ' (checked in segments)' : ''}`;
     case 'invalid': {
       const others = keys.filter((other) => other.verdict === 'invalid').length - 1;
       const more = others > 0 ? `, and ${others} more ${others === 1 ? 'key' : 'keys'}` : '';

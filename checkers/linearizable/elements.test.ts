@@ -2,7 +2,7 @@ import fc from 'fast-check';
 import { checkOperations, set, verifyWitness, type Model } from 'porcupine-ts';
 import { expect, test } from 'vitest';
 import type { Op } from '../../history/op.ts';
-import { draws } from '../../testing/same-draws.ts';
+import { caseCount } from '../../testing/same-draws.ts';
 import { judge } from '../testing/judge.ts';
 import { ops } from '../testing/ops.ts';
 import { Linearizable, type LinearizableDetails } from './linearizable.ts';
@@ -59,6 +59,6 @@ test(
       expect([key!.verdict, key!.counterexample?.blocked]).toEqual([whole!.verdict, whole!.blocked]);
       if (key!.verdict === 'valid') expect(verifyWitness(model, operations, key!.witness!)).toBeUndefined();
     });
-    await fc.assert(agrees, { numRuns: draws(1000) });
+    await fc.assert(agrees, { numRuns: caseCount(1000) });
   },
 );

@@ -8,7 +8,7 @@ import type { Model } from 'porcupine-ts';
 import type { Op } from '../../history/op.ts';
 import { MalformedHistoryError } from '../pairing.ts';
 import type { Checker, CheckResult } from '../types.ts';
-import { keyDetails, resultOf, withoutVerdict } from './details.ts';
+import { keyDetails, buildCheckResult, withoutVerdict } from './details.ts';
 import { checkByElement } from './elements.ts';
 import { OperationPairing } from './operations.ts';
 import { checkInParallel, type ParallelOptions } from './parallel.ts';
@@ -53,7 +53,7 @@ export class Linearizable implements Checker {
     const checked = await checkByElement(operations.recording, (recording) =>
       checkInParallel(recording, { ...options, counterexample: explain }),
     );
-    return resultOf(this.#model, {
+    return buildCheckResult(this.#model, {
       operations: operations.length,
       keys: checked.partitions.map((partition) => keyDetails(partition, operations, this.#model)),
       elapsed: checked.elapsed,

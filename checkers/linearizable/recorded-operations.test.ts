@@ -5,7 +5,7 @@ import { expect, test } from 'vitest';
 import type { Op } from '../../history/op.ts';
 import { OperationReader } from './operations.ts';
 import { RecordedOperations, type Input, type Output } from './recorded-operations.ts';
-import { draws } from '../../testing/same-draws.ts';
+import { caseCount } from '../../testing/same-draws.ts';
 
 interface TestOperation {
   readonly invocation: Op;
@@ -92,7 +92,7 @@ test.each([kv(), ownedMutex()] as Model<unknown, Input, Output>[])(
           node: completion?.node ?? null,
         });
       }),
-      { numRuns: draws(30) },
+      { numRuns: caseCount(30) },
     );
   },
 );

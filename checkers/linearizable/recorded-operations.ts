@@ -105,7 +105,7 @@ class StringInterner {
   #lastText: string | undefined;
   #lastNumber = -1;
 
-  of(text: string | undefined): number {
+  intern(text: string | undefined): number {
     if (text === this.#lastText && this.#lastNumber >= 0) return this.#lastNumber;
     let number = this.#numberByText.get(text);
     if (number === undefined) this.#numberByText.set(text, (number = this.texts.push(text) - 1));
@@ -156,12 +156,12 @@ export class RecordedOperations {
     floats[float + INVOKED_COLUMN] = invocation.time;
     floats[float + COMPLETED_COLUMN] = completion?.time ?? NaN;
     const int = INTS_PER_ROW * at;
-    const of = this.#functions.of(f);
+    const of = this.#functions.getOrCreate(f);
     const partition = this.recording.partitionNamed(key ?? '');
     ints[int + FUNCTION_COLUMN] = of;
     ints[int + KEY_COLUMN] = key === undefined ? NO_KEY : partition;
-    ints[int + NODE_COLUMN] = this.#nodes.of(completion?.node ?? invocation.node);
-    ints[int + OUTPUT_COLUMN] = numberOf(output);
+    ints[int + NODE_COLUMN] = this.#nodes.intern(completion?.node ?? invocation.node);
+    ints[int + OUTPUT_COLUMN] = outputCode(output);
     values[at] = value;
     results[at] = output?.value;
     const input = this.#reader.inputOf({ f, key, value, process });
@@ -212,7 +212,7 @@ export class RecordedOperations {
   }
 }
 
-function numberOf(output: Output | undefined): number {
+function outputCode(output: Output | undefined): number {
   if (output === undefined) return 0;
   if (output.value !== undefined) return VALUE_OUTPUT_CODE;
   return output.ok === undefined ? 1 : output.ok ? 2 : 3;

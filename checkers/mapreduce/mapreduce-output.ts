@@ -8,7 +8,7 @@
  * `MapReduceDetails`.
  */
 import type { Json, Op } from '../../history/op.ts';
-import { counted } from '../listed.ts';
+import { formatCount } from '../listed.ts';
 import { describeDifference, parseResult, type Result } from './mapreduce-result.ts';
 import { MalformedOpError, Objects, type Judgement, type ObjectJudge } from '../objects/objects.ts';
 
@@ -105,7 +105,7 @@ class JobJudge implements ObjectJudge<MapReduceDetails> {
     );
     if (details.runs > 0 && !wasRead) return unknown('the output was not read after the last run');
     if (results.length === 0) return { verdict: 'valid', summary: 'never completed', details };
-    const summary = `${counted(details.runs, 'run')} and ${counted(details.outputs, 'output read')}, all equal to the sequential run`;
+    const summary = `${formatCount(details.runs, 'run')} and ${formatCount(details.outputs, 'output read')}, all equal to the sequential run`;
     return { verdict: 'valid', summary, details };
   }
 

@@ -7,7 +7,7 @@
  * account counts as 0. `details`: `BankDetails`.
  */
 import type { Json, Op } from '../../history/op.ts';
-import { counted, listed, type TruncatedList } from '../listed.ts';
+import { formatCount, toTruncatedList, type TruncatedList } from '../listed.ts';
 import { MalformedOpError, Objects, type Judgement, type ObjectJudge } from './objects.ts';
 
 export const BANK_FUNCTIONS = ['transfer', 'read'] as const;
@@ -74,7 +74,7 @@ class BankJudge implements ObjectJudge<BankDetails> {
       transfers: this.#transfers,
       reads: this.#reads,
       first: first ?? null,
-      errors: listed(this.#errors, (read) => read),
+      errors: toTruncatedList(this.#errors, (read) => read),
     };
     if (first === undefined) return { verdict: 'unknown', summary: 'the accounts were never read', details };
     if (worst) {
@@ -86,7 +86,7 @@ class BankJudge implements ObjectJudge<BankDetails> {
     }
     if (this.#transfers === 0) return { verdict: 'unknown', summary: 'no transfer succeeded', details };
     const negative = this.#hasNegative ? '; some balances are negative, which this check allows' : '';
-    const summary = `a total of ${first.total} in all of ${counted(this.#reads, 'read')}${negative}`;
+    const summary = `a total of ${first.total} in all of ${formatCount(this.#reads, 'read')}${negative}`;
     return { verdict: 'valid', summary, details };
   }
 }

@@ -3,15 +3,15 @@
  * a final read returned it, and *lost* on a node whose final read lacks it. Latencies and elements that must not appear
  * come from `set-full`. A read may repeat an element, because many nodes keep a list.
  *
- * Functions: `add`, `read`. `details`: `EverywhereDetails`; null if the history could not be read.
+ * Functions: `add`, `read`. `details`: `ConvergenceDetails`; null if the history could not be read.
  */
 import { FinalReads, unsettledSummary } from './final-reads.ts';
 import { formatValue } from '../../history/notation.ts';
 import { isList } from '../../history/json.ts';
 import { isClientOp, type Json, type Op, type ProcessId } from '../../history/op.ts';
-import { elementAnomaly, violatedBy } from '../anomalies.ts';
-import { identity } from '../identity.ts';
-import { counted, listed, type TruncatedList } from '../listed.ts';
+import { elementAnomaly, invalidResultFields } from '../anomalies.ts';
+import { identityKey } from '../identity.ts';
+import { formatCount, toTruncatedList, type TruncatedList } from '../listed.ts';
 import type { Checker, CheckResult } from '../types.ts';
 import type { ObjectsDetails } from './objects.ts';
 import type { Quantiles } from './quantiles.ts';
@@ -29,7 +29,7 @@ export type LostElement = {
   } | null;
 };
 
-export type EverywhereDetails = {
+export type ConvergenceDetails = {
   readonly nodes: readonly string[];
   readonly acknowledged: number;
   readonly lost: TruncatedList<LostElement>;
@@ -63,10 +63,10 @@ export class ConvergenceChecker implements Checker {
     const missing = this.#findLostElements();
     const lost = isSettled ? missing : [];
     const nodes = [...this.#finalElements.keys()].sort();
-    const everywhere: EverywhereDetails = {
+    const everywhere: ConvergenceDetails = {
       nodes,
       acknowledged: found.acknowledged,
-      lost: listed(lost, (element) => element),
+      lost: toTruncatedList(lost, (element) => element),
       latency: found.stableLatency,
       duplicated: found.duplicated.count,
     };
@@ -84,19 +84,19 @@ export class ConvergenceChecker implements Checker {
       ...strange.map((kind) => {
         const { count, first } = found[kind];
         const { element } = first[0]!;
-        const summary = `${counted(count, `${KIND_LABELS[kind]} element`)}, such as ${formatValue(element)}`;
+        const summary = `${formatCount(count, `${KIND_LABELS[kind]} element`)}, such as ${formatValue(element)}`;
         return { ...elementAnomaly(kind, count, element), summary };
       }),
     ];
     if (problems.length > 0)
-      return { checker: 'everywhere', ...violatedBy(problems, '; '), details: everywhere };
+      return { checker: 'everywhere', ...invalidResultFields(problems, '; '), details: everywhere };
     if (nodes.length === 0 || !isComplete || missing.length > 0) {
       // Without final reads, only `set-full` can prove a loss.
       const [dropped] = found.lost.first;
       if (dropped !== undefined)
         return result(
           'invalid',
-          `${counted(found.lost.count, 'lost element')} (${formatValue(dropped.element)})`,
+          `${formatCount(found.lost.count, 'lost element')} (${formatValue(dropped.element)})`,
         );
       const [late] = missing;
       if (late !== undefined)
@@ -114,7 +114,7 @@ export class ConvergenceChecker implements Checker {
     if (type === 'invoke') this.#pendingAdds.set(process, value ?? null);
     const element = this.#pendingAdds.get(process);
     if (type !== 'ok' || element === undefined) return;
-    this.#knownElements.set(identity(element), {
+    this.#knownElements.set(identityKey(element), {
       element,
       missing: [],
       acknowledged: { index, time, node: node ?? null },
@@ -122,10 +122,10 @@ export class ConvergenceChecker implements Checker {
   }
 
   #read(node: string, elements: readonly Json[]): void {
-    const there = new Set(elements.map(identity));
+    const there = new Set(elements.map(identityKey));
     this.#finalElements.set(node, there);
     for (const element of elements) {
-      const id = identity(element);
+      const id = identityKey(element);
       if (!this.#knownElements.has(id))
         this.#knownElements.set(id, { element, missing: [], acknowledged: null });
     }
@@ -143,7 +143,7 @@ const KIND_LABELS = { phantom: 'never added', early: 'not yet added', refused: '
 
 function lostText(lost: readonly LostElement[], known: number): string {
   const { element, missing } = lost[0]!;
-  return `${lost.length} of ${counted(known, 'element')} lost: ${formatValue(element)} never reached ${missing.join(', ')}${lost.length > 1 ? ', …' : ''}`;
+  return `${lost.length} of ${formatCount(known, 'element')} lost: ${formatValue(element)} never reached ${missing.join(', ')}${lost.length > 1 ? ', …' : ''}`;
 }
 
 function convergedText(known: number, nodes: number, latency: Quantiles | null): string {
@@ -151,7 +151,7 @@ function convergedText(known: number, nodes: number, latency: Quantiles | null):
     latency === null
       ? ''
       : `; propagation took ${formatMs(latency.p50)} (median), at most ${formatMs(latency.max)}`;
-  return `${counted(known, 'element')} reached ${nodes === 1 ? 'the only node' : `all ${nodes} nodes`}${how}`;
+  return `${formatCount(known, 'element')} reached ${nodes === 1 ? 'the only node' : `all ${nodes} nodes`}${how}`;
 }
 
 function formatMs(value: number): string {

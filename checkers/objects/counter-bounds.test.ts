@@ -5,8 +5,8 @@ import { counterBounds, type CounterDetails } from './counter-bounds.ts';
 import type { ObjectsDetails } from './objects.ts';
 import { judge } from '../testing/judge.ts';
 import { ops } from '../testing/ops.ts';
-import { drawnCalls, simulate, formatHistory, type ApplyOperation } from '../testing/simulate.ts';
-import { hasOrder, inRealTime, operationsOf, stepOf } from '../testing/some-order.ts';
+import { arbitraryCalls, simulate, formatHistory, type ApplyOperation } from '../testing/simulate.ts';
+import { hasOrder, precedesInRealTime, operationsOf, toStepFunction } from '../testing/some-order.ts';
 
 const DECREMENT_DURING_READ = `0 0 invoke add 5
                          1 1 invoke read
@@ -167,7 +167,7 @@ const applyToCounter: ApplyOperation<number> = (sum, f, value) =>
 function histories(answers: fc.Arbitrary<number | undefined>): fc.Arbitrary<Op[]> {
   return fc
     .tuple(
-      drawnCalls({ add: fc.constantFrom(-4, -1, 1, 2, 8), read: fc.constant(undefined) }, 8),
+      arbitraryCalls({ add: fc.constantFrom(-4, -1, 1, 2, 8), read: fc.constant(undefined) }, 8),
       fc.array(answers, { minLength: 8, maxLength: 8 }),
     )
     .map(([{ calls, schedule }, drawn]) => {
@@ -180,7 +180,12 @@ function histories(answers: fc.Arbitrary<number | undefined>): fc.Arbitrary<Op[]
 
 function isLinearizableCounter(history: readonly Op[]): boolean {
   const same = (a: Json, b: Json): boolean => a === b;
-  return hasOrder(0, stepOf(applyToCounter, same), operationsOf(history, ['read']), inRealTime);
+  return hasOrder(
+    0,
+    toStepFunction(applyToCounter, same),
+    operationsOf(history, ['read']),
+    precedesInRealTime,
+  );
 }
 
 /** Removes all reads but one, so that this read is checked on its own. */

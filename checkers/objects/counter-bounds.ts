@@ -17,7 +17,7 @@
  * `CounterDetails`.
  */
 import type { Op, ProcessId } from '../../history/op.ts';
-import { counted, listed, type TruncatedList } from '../listed.ts';
+import { formatCount, toTruncatedList, type TruncatedList } from '../listed.ts';
 import { MalformedOpError, Objects, type Judgement, type ObjectJudge } from './objects.ts';
 
 export const COUNTER_FUNCTIONS = ['add', 'read'] as const;
@@ -69,7 +69,7 @@ interface ReadEvent {
 /** The start or end of an add or a read. */
 interface Event {
   readonly end: 'begins' | 'ends';
-  readonly of: AddEvent | ReadEvent;
+  readonly operation: AddEvent | ReadEvent;
 }
 
 class CounterJudge implements ObjectJudge<CounterDetails> {
@@ -88,7 +88,7 @@ class CounterJudge implements ObjectJudge<CounterDetails> {
         ? { kind: 'add', delta: integerValueOf(invocation), outcome: 'open' }
         : { kind: 'read', invoked: invocation.index, answer: undefined };
     this.#pendingByProcess.set(invocation.process, of);
-    this.#events.push({ end: 'begins', of });
+    this.#events.push({ end: 'begins', operation: of });
   }
 
   completed({ process }: Op, completion: Op): void {
@@ -99,22 +99,22 @@ class CounterJudge implements ObjectJudge<CounterDetails> {
     else if (completion.type === 'ok') {
       of.answer = { completed: completion.index, value: integerValueOf(completion) };
     }
-    if (completion.type === 'ok') this.#events.push({ end: 'ends', of });
+    if (completion.type === 'ok') this.#events.push({ end: 'ends', operation: of });
   }
 
   finish(): Judgement<CounterDetails> {
     const bounds = new CounterBounds(this.#initial);
     const errors: ReadBounds[] = [];
     let [adds, reads] = [0, 0];
-    for (const { end, of } of this.#events) {
-      if (of.kind === 'add') {
+    for (const { end, operation } of this.#events) {
+      if (operation.kind === 'add') {
         if (end === 'begins') adds++;
-        if (of.outcome !== 'fail') bounds.add(end, of.delta);
+        if (operation.outcome !== 'fail') bounds.add(end, operation.delta);
       } else if (end === 'begins') {
-        if (of.answer) bounds.watch(of);
-      } else if (of.answer) {
+        if (operation.answer) bounds.beginRead(operation);
+      } else if (operation.answer) {
         reads++;
-        const read = { invoked: of.invoked, ...of.answer, ...bounds.seenBy(of) };
+        const read = { invoked: operation.invoked, ...operation.answer, ...bounds.endRead(operation) };
         if (read.value < read.lower || read.value > read.upper) errors.push(read);
       }
     }
@@ -122,7 +122,7 @@ class CounterJudge implements ObjectJudge<CounterDetails> {
     const details: CounterDetails = {
       adds,
       reads,
-      errors: listed(errors, (error) => error),
+      errors: toTruncatedList(errors, (error) => error),
       final: { lower, upper },
     };
     if (!bounds.exact) {
@@ -131,7 +131,7 @@ class CounterJudge implements ObjectJudge<CounterDetails> {
     const worst = errors[0];
     if (worst) return { verdict: 'invalid', summary: describeBadRead(worst, errors.length), details };
     if (reads === 0) return { verdict: 'unknown', summary: 'the counter was never read', details };
-    return { verdict: 'valid', summary: `${counted(reads, 'read')} within bounds`, details };
+    return { verdict: 'valid', summary: `${formatCount(reads, 'read')} within bounds`, details };
   }
 }
 
@@ -158,11 +158,11 @@ class CounterBounds {
     }
   }
 
-  watch(read: ReadEvent): void {
+  beginRead(read: ReadEvent): void {
     this.#readBounds.set(read, { lower: this.lower, upper: this.upper });
   }
 
-  seenBy(read: ReadEvent): { readonly lower: number; readonly upper: number } {
+  endRead(read: ReadEvent): { readonly lower: number; readonly upper: number } {
     const seen = this.#readBounds.get(read);
     this.#readBounds.delete(read);
     return seen ?? { lower: this.lower, upper: this.upper };

@@ -18,9 +18,9 @@
 import { register } from 'porcupine-ts';
 import { formatValue } from '../../history/notation.ts';
 import type { Json, Op } from '../../history/op.ts';
-import { identity } from '../identity.ts';
+import { identityKey } from '../identity.ts';
 import { Linearizable, type LinearizableOptions } from '../linearizable/linearizable.ts';
-import { counted } from '../listed.ts';
+import { formatCount } from '../listed.ts';
 import { MalformedHistoryError, Pairing } from '../pairing.ts';
 import type { Checker, CheckResult, Verdict } from '../types.ts';
 
@@ -81,7 +81,7 @@ export class Draws implements Checker {
       if (written !== undefined) registers.push(written);
     }
     const { verdict, summary, details } = await registers.finish();
-    const tokens = counted(this.#drawByToken.size, 'token');
+    const tokens = formatCount(this.#drawByToken.size, 'token');
     return { checker: 'draws', verdict, summary: `${tokens} drawn; ${summary}`, details };
   }
 
@@ -91,7 +91,7 @@ export class Draws implements Checker {
     if (invocation.f === 'read') {
       if (type !== 'ok' || value === null) return;
       const { firstReadByToken } = this.#stateOfKey(invocation);
-      if (!firstReadByToken.has(identity(value))) firstReadByToken.set(identity(value), completion);
+      if (!firstReadByToken.has(identityKey(value))) firstReadByToken.set(identityKey(value), completion);
     } else if (type === 'info') this.#stateOfKey(invocation).unknownDraws.push(invocation);
     else if (type === 'ok') {
       if (value === null) {
@@ -99,8 +99,8 @@ export class Draws implements Checker {
         return;
       }
       this.#tokens.set(invocation.index, value);
-      const before = this.#drawByToken.get(identity(value));
-      if (before === undefined) this.#drawByToken.set(identity(value), completion);
+      const before = this.#drawByToken.get(identityKey(value));
+      if (before === undefined) this.#drawByToken.set(identityKey(value), completion);
       else {
         this.#violation ??= `${formatValue(value)} was drawn twice (ops ${before.index}, ${completion.index})`;
       }

@@ -2,7 +2,7 @@
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import type { Op } from '../../history/op.ts';
-import { draws } from '../../testing/same-draws.ts';
+import { caseCount } from '../../testing/same-draws.ts';
 import { checkersByName } from '../catalogue.ts';
 
 const NODES = ['n1', 'n2', 'monitor'];
@@ -120,7 +120,7 @@ describe.each(['set', 'set-full'] as const)('%s with durableAfter', (name) => {
       expect(verdict).toBe(bruteForce(facts, drawn.limit));
       verdicts.add(verdict);
     });
-    await fc.assert(property, { numRuns: draws(10_000) });
+    await fc.assert(property, { numRuns: caseCount(10_000) });
     expect([...verdicts].sort()).toEqual(['invalid', 'unknown', 'valid']);
   });
 });

@@ -12,8 +12,8 @@
  */
 import { isList } from '../../history/json.ts';
 import type { Op } from '../../history/op.ts';
-import { counted } from '../listed.ts';
-import { hasLostData, lossesIn } from '../run/data-losses.ts';
+import { formatCount } from '../listed.ts';
+import { hasLostData, parseLosses } from '../run/data-losses.ts';
 import { FaultLog, wasActive, type Fault } from '../run/faults.ts';
 import type { Checker, CheckResult } from '../types.ts';
 import { SetObservations, type Acknowledgement, type NodeName } from './set-observations.ts';
@@ -68,7 +68,7 @@ class DurableAfter implements Checker {
     const result = await this.#checker.finish();
     if (result.verdict !== 'valid' || this.#unprovenHolders.size === 0) return result;
     const nodes = [...new Set(this.#unprovenHolders.values())].join(', ');
-    const summary = `\`durableAfter\` excuses ${counted(this.#unprovenHolders.size, 'lost element')} only if ${nodes} held the set, which no operation shows; aim crashes at the nodes that answer clients, or use \`power-loss\``;
+    const summary = `\`durableAfter\` excuses ${formatCount(this.#unprovenHolders.size, 'lost element')} only if ${nodes} held the set, which no operation shows; aim crashes at the nodes that answer clients, or use \`power-loss\``;
     return { ...result, verdict: 'unknown', summary };
   }
 
@@ -98,7 +98,7 @@ class DurableAfter implements Checker {
     const young = nodes.filter((node) => this.#timeToSync(node, add.time, crash.from) < this.#durableAfterNs);
     if (young.length === 0 || add.wasMissingBefore(crash.index)) return [];
     if (nodes.some((node) => add.wasReturnedAfter(killed, node))) return [];
-    const undone = lossesIn(crash.evidence).filter(hasLostData);
+    const undone = parseLosses(crash.evidence).filter(hasLostData);
     return young.map((node) => ({
       node,
       isHolder: add.isSetServedBy(node) || undone.some((loss) => loss.node === node),

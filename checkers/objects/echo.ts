@@ -1,8 +1,8 @@
 /** Checks that each response equals its request. Function: `echo`. `details`: `EchoDetails`. */
 import { formatValue } from '../../history/notation.ts';
 import type { Json, Op } from '../../history/op.ts';
-import { identity } from '../identity.ts';
-import { counted, listed, type TruncatedList } from '../listed.ts';
+import { identityKey } from '../identity.ts';
+import { formatCount, toTruncatedList, type TruncatedList } from '../listed.ts';
 import { Objects, type Judgement, type ObjectJudge } from './objects.ts';
 
 export const ECHO_FUNCTIONS = ['echo'] as const;
@@ -33,12 +33,12 @@ class EchoJudge implements ObjectJudge<EchoDetails> {
   completed(invocation: Op, completion: Op): void {
     if (completion.type !== 'ok') return;
     this.#answeredCount++;
-    if (identity(invocation.value ?? null) !== identity(completion.value ?? null))
+    if (identityKey(invocation.value ?? null) !== identityKey(completion.value ?? null))
       this.#wrongResponses.push({ invocation, completion });
   }
 
   finish(): Judgement<EchoDetails> {
-    const wrong = listed(this.#wrongResponses, ({ invocation, completion }) => ({
+    const wrong = toTruncatedList(this.#wrongResponses, ({ invocation, completion }) => ({
       index: completion.index,
       node: completion.node ?? null,
       said: invocation.value ?? null,
@@ -48,13 +48,13 @@ class EchoJudge implements ObjectJudge<EchoDetails> {
     const [first] = wrong.first;
     if (first !== undefined) {
       const { index, node, said, answered } = first;
-      const summary = `${wrong.count} of ${counted(this.#answeredCount, 'answer')} did not match the request: ${node ?? 'a node'} answered ${formatValue(said)} with ${formatValue(answered)} (op ${index})`;
+      const summary = `${wrong.count} of ${formatCount(this.#answeredCount, 'answer')} did not match the request: ${node ?? 'a node'} answered ${formatValue(said)} with ${formatValue(answered)} (op ${index})`;
       return { verdict: 'invalid', summary, details };
     }
     if (this.#answeredCount === 0) return { verdict: 'unknown', summary: 'no request was answered', details };
     return {
       verdict: 'valid',
-      summary: `${counted(this.#answeredCount, 'answer')}, each equal to its request`,
+      summary: `${formatCount(this.#answeredCount, 'answer')}, each equal to its request`,
       details,
     };
   }

@@ -45,7 +45,7 @@ export class JepsenLogs implements Checker {
     if (!isClientOp(op)) return this.#logsChecker.push(op);
     if (op.type === 'invoke') this.#invocations.set(op.process, op);
     const invocation = this.#invocations.get(op.process) ?? op;
-    const steps = op.key === undefined ? stepsIn(invocation.value) : undefined;
+    const steps = op.key === undefined ? parseMicroOps(invocation.value) : undefined;
     if (op.f === 'crash') this.#lastCrash = op.index;
     else if (op.f === 'assign' || op.f === 'subscribe') this.#recordAssign(op, invocation);
     else if (steps !== undefined) this.#recordTransaction(op, steps);
@@ -85,7 +85,7 @@ export class JepsenLogs implements Checker {
         this.#logsChecker.push({ ...op, process: senders[at]!, f: 'send', key: nameOf(key ?? null), value });
       return;
     }
-    const completed = op.type === 'ok' ? stepsIn(op.value) : invoked;
+    const completed = op.type === 'ok' ? parseMicroOps(op.value) : invoked;
     const sent = completed?.filter(isSend);
     if (completed === undefined || sent?.length !== sends.length)
       throw malformedError(op, 'the steps of its invocation, with their results');
@@ -118,7 +118,7 @@ export class JepsenLogs implements Checker {
 }
 
 /** Returns undefined unless `value` is a list of send and poll steps. */
-function stepsIn(value: Json | undefined): readonly MicroOp[] | undefined {
+function parseMicroOps(value: Json | undefined): readonly MicroOp[] | undefined {
   const isStep = (step: Json): step is MicroOp =>
     isList(step) && ['send', 'poll'].includes(nameOf(step[0] ?? null));
   return isList(value) && value.length > 0 && value.every(isStep) ? value : undefined;

@@ -1,6 +1,6 @@
 /** What a history reveals about one Kafka-style log: its messages and their offsets. */
 import type { Json, Op } from '../../history/op.ts';
-import { identity } from '../identity.ts';
+import { identityKey } from '../identity.ts';
 
 export interface LogMessage {
   readonly value: Json;
@@ -29,7 +29,7 @@ export class KnownLog {
 
   /** Returns the message with this value, adding it if it is new. */
   message(value: Json): LogMessage {
-    const id = identity(value);
+    const id = identityKey(value);
     let message = this.#messages.get(id);
     if (message === undefined) this.#messages.set(id, (message = { value, isPolled: false }));
     return message;

@@ -14,10 +14,10 @@
  * Functions: `send`, `poll`, `poll-all`, `assign`, `commit`. `details`: `LogsDetails`.
  */
 import { isList, isObject } from '../../history/json.ts';
-import { integerOf, jsonText } from '../../history/numbers.ts';
+import { parseInteger, jsonText } from '../../history/numbers.ts';
 import { isClientOp, type Json, type Op, type ProcessId } from '../../history/op.ts';
-import { violatedBy } from '../anomalies.ts';
-import { counted, listed, type TruncatedList } from '../listed.ts';
+import { invalidResultFields } from '../anomalies.ts';
+import { formatCount, toTruncatedList, type TruncatedList } from '../listed.ts';
 import type { Checker, CheckResult } from '../types.ts';
 import { KnownLog, type LogMessage } from './known-log.ts';
 
@@ -89,7 +89,7 @@ export class Logs implements Checker {
       }
     }
     const lists = Object.fromEntries(
-      KINDS.map((kind) => [kind, listed(this.#anomalies[kind], (text) => text)]),
+      KINDS.map((kind) => [kind, toTruncatedList(this.#anomalies[kind], (text) => text)]),
     );
     const details: LogsDetails = { sent, polled, ...(lists as { [kind in Kind]: TruncatedList<string> }) };
     const result = (verdict: CheckResult['verdict'], summary: string): CheckResult => ({
@@ -105,11 +105,11 @@ export class Logs implements Checker {
         ? []
         : [{ kind: ANOMALIES[kind], summary: `${found.length} ${kind}: ${found[0]}` }];
     });
-    if (problems.length > 0) return { checker: 'logs', ...violatedBy(problems, '; '), details };
+    if (problems.length > 0) return { checker: 'logs', ...invalidResultFields(problems, '; '), details };
     if (polled === 0) return result('unknown', 'no message was polled');
     return result(
       'valid',
-      `${counted(sent, 'message')} in ${counted(this.#logs.size, 'log')}, each at its acknowledged offset`,
+      `${formatCount(sent, 'message')} in ${formatCount(this.#logs.size, 'log')}, each at its acknowledged offset`,
     );
   }
 
@@ -129,7 +129,7 @@ export class Logs implements Checker {
     const { key = '', value = null } = invocation;
     const message = this.#log(key).message(value);
     message.send = op;
-    const offset = op.type === 'ok' && isList(op.value) ? integerOf(op.value[0]) : undefined;
+    const offset = op.type === 'ok' && isList(op.value) ? parseInteger(op.value[0]) : undefined;
     if (offset !== undefined) this.#recordOffset(key, message, offset, op);
   }
 
@@ -138,7 +138,7 @@ export class Logs implements Checker {
     const starts = isObject(value) ? Object.entries(value) : [];
     this.#positions.set(
       process,
-      new Map(starts.map(([key, from]) => [key, { from: integerOf(from) ?? 0n }])),
+      new Map(starts.map(([key, from]) => [key, { from: parseInteger(from) ?? 0n }])),
     );
   }
 
@@ -150,7 +150,7 @@ export class Logs implements Checker {
     const response = op.value ?? {};
     if (!isObject(response)) return this.#reject(op, POLL_SHAPE);
     for (const [key, value] of Object.entries(response)) {
-      const pairs = pairsOf(value);
+      const pairs = parsePolledPairs(value);
       if (pairs === undefined) return this.#reject(op, POLL_SHAPE);
       if (pairs.length === 0) continue;
       for (const [offset, content] of pairs) {
@@ -224,12 +224,14 @@ export class Logs implements Checker {
 const POLL_SHAPE = '{ "KEY": [[OFFSET, MESSAGE], …] }';
 
 /** Returns undefined if `value` is not a list of `[offset, message]` pairs. `null` is an empty list. */
-export function pairsOf(value: Json): readonly (readonly [offset: bigint, message: Json])[] | undefined {
+export function parsePolledPairs(
+  value: Json,
+): readonly (readonly [offset: bigint, message: Json])[] | undefined {
   if (value === null) return [];
   if (!isList(value)) return undefined;
   const pairs: [bigint, Json][] = [];
   for (const pair of value) {
-    const offset = isList(pair) && pair.length === 2 ? integerOf(pair[0]) : undefined;
+    const offset = isList(pair) && pair.length === 2 ? parseInteger(pair[0]) : undefined;
     if (offset === undefined) return undefined;
     pairs.push([offset, (pair as readonly Json[])[1]!]);
   }

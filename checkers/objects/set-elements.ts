@@ -1,7 +1,7 @@
 /** Tracks the elements of a set and the outcomes of their adds. */
 import { isList } from '../../history/json.ts';
 import type { Json, Op } from '../../history/op.ts';
-import { identity } from '../identity.ts';
+import { identityKey } from '../identity.ts';
 import { MalformedOpError } from './objects.ts';
 
 /** An add, with the indices of its ops. */
@@ -40,7 +40,7 @@ export class TrackedElement {
     add.failed = type === 'fail';
   }
 
-  get wasAskedFor(): boolean {
+  get wasAttempted(): boolean {
     return this.#adds.length > 0;
   }
 
@@ -64,7 +64,7 @@ export class TrackedElement {
 
   /** Classifies the element, given that a read that completed at index `seen` contains it. */
   provenance(seen: number): Provenance {
-    if (!this.wasAskedFor) return 'phantom';
+    if (!this.wasAttempted) return 'phantom';
     if (this.mayBeFrom > seen) return this.#adds.some(({ invoked }) => invoked < seen) ? 'refused' : 'early';
     return this.mustBeFrom === Infinity ? 'recovered' : 'added';
   }
@@ -87,22 +87,22 @@ export class ElementTable<E extends TrackedElement> {
     return this.#elements.values();
   }
 
-  of(value: Json): E {
-    const id = identity(value);
+  getOrCreate(value: Json): E {
+    const id = identityKey(value);
     let element = this.#elements.get(id);
     if (!element) this.#elements.set(id, (element = this.#createElement(value)));
     return element;
   }
 
   /** Returns the element of an add. Throws `MalformedOpError` if the add has no value. */
-  added(invocation: Op): E {
+  elementAddedBy(invocation: Op): E {
     if (invocation.value === undefined) throw new MalformedOpError(invocation, 'expected an element');
-    return this.of(invocation.value);
+    return this.getOrCreate(invocation.value);
   }
 }
 
 /** Returns the elements of a read. Throws `MalformedOpError` if the result is not an array. */
-export function contentOf(read: Op): readonly Json[] {
+export function elementsReadBy(read: Op): readonly Json[] {
   if (!isList(read.value)) throw new MalformedOpError(read, 'expected the list of all elements');
   return read.value;
 }

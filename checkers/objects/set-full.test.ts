@@ -5,8 +5,8 @@ import type { ObjectsDetails } from './objects.ts';
 import { setFull, type SetFullDetails, type SetFullOptions } from './set-full.ts';
 import { judge } from '../testing/judge.ts';
 import { ops } from '../testing/ops.ts';
-import { drawnCalls, simulate, formatHistory, type ApplyOperation } from '../testing/simulate.ts';
-import { hasOrder, inRealTime, operationsOf, stepOf } from '../testing/some-order.ts';
+import { arbitraryCalls, simulate, formatHistory, type ApplyOperation } from '../testing/simulate.ts';
+import { hasOrder, precedesInRealTime, operationsOf, toStepFunction } from '../testing/some-order.ts';
 
 function checkHistory(history: readonly Op[], options: SetFullOptions = {}) {
   const { verdict, summary, details } = judge(setFull(options), history);
@@ -219,7 +219,12 @@ const sameContent = (a: Json, b: Json): boolean =>
   JSON.stringify([...(a as number[])].sort()) === JSON.stringify([...(b as number[])].sort());
 
 function isLinearizableSet(history: readonly Op[]): boolean {
-  return hasOrder([], stepOf(growingSet, sameContent), operationsOf(history, ['read']), inRealTime);
+  return hasOrder(
+    [],
+    toStepFunction(growingSet, sameContent),
+    operationsOf(history, ['read']),
+    precedesInRealTime,
+  );
 }
 
 const setContents = fc.uniqueArray(fc.nat(3), { maxLength: 4 });
@@ -231,7 +236,7 @@ function histories(
 ): fc.Arbitrary<Op[]> {
   return fc
     .tuple(
-      drawnCalls({ add: fc.nat(3), read: fc.constant(undefined) }, 8),
+      arbitraryCalls({ add: fc.nat(3), read: fc.constant(undefined) }, 8),
       fc.array(answers, { minLength: 8, maxLength: 8 }),
     )
     .map(([{ calls, schedule }, drawn]) => {

@@ -23,11 +23,11 @@
  * elements. `details`: `SetFullDetails`.
  */
 import type { Json, Op } from '../../history/op.ts';
-import { elementAnomaly, violatedBy, type Anomaly, type ElementClass } from '../anomalies.ts';
-import { counted, listed, type TruncatedList } from '../listed.ts';
+import { elementAnomaly, invalidResultFields, type Anomaly, type ElementClass } from '../anomalies.ts';
+import { formatCount, toTruncatedList, type TruncatedList } from '../listed.ts';
 import { Objects, type Judgement, type ObjectJudge } from './objects.ts';
 import { quantiles, type Quantiles } from './quantiles.ts';
-import { contentOf, TrackedElement, ElementTable, type Provenance } from './set-elements.ts';
+import { elementsReadBy, TrackedElement, ElementTable, type Provenance } from './set-elements.ts';
 import {
   describeOrder,
   SetOrder,
@@ -119,7 +119,7 @@ class SetFullJudge implements ObjectJudge<SetFullDetails> {
 
   invoked(invocation: Op): void {
     if (invocation.f !== 'add') return;
-    this.#elements.added(invocation).invoke(invocation.index);
+    this.#elements.elementAddedBy(invocation).invoke(invocation.index);
   }
 
   completed(invocation: Op, completion: Op): void {
@@ -127,7 +127,7 @@ class SetFullJudge implements ObjectJudge<SetFullDetails> {
       if (completion.type === 'ok') this.#read(invocation, completion);
       return;
     }
-    const element = this.#elements.added(invocation);
+    const element = this.#elements.elementAddedBy(invocation);
     element.complete(invocation.index, completion);
     if (completion.type === 'ok') element.line.known ??= positionOf(completion);
   }
@@ -135,7 +135,7 @@ class SetFullJudge implements ObjectJudge<SetFullDetails> {
   finish(): Judgement<SetFullDetails> {
     const details = this.#buildDetails();
     const violations = this.#anomaliesOf(details);
-    if (violations.length > 0) return { ...violatedBy(violations), details };
+    if (violations.length > 0) return { ...invalidResultFields(violations), details };
     const summary = stabilitySummary(details);
     return { verdict: details.stable === 0 ? 'unknown' : 'valid', summary, details };
   }
@@ -144,8 +144,8 @@ class SetFullJudge implements ObjectJudge<SetFullDetails> {
     this.#reads++;
     const read = positionOf(invocation);
     const present: SeenElement[] = [];
-    for (const value of contentOf(completion)) {
-      const element = this.#elements.of(value);
+    for (const value of elementsReadBy(completion)) {
+      const element = this.#elements.getOrCreate(value);
       if (element.read === this.#reads) this.#recordDuplicate(element);
       else {
         element.read = this.#reads;
@@ -169,7 +169,7 @@ class SetFullJudge implements ObjectJudge<SetFullDetails> {
 
   #buildDetails(): SetFullDetails {
     const all = [...this.#elements.all()].map((element) => ({ element, outcome: outcomeOf(element.line) }));
-    const asked = all.filter(({ element }) => element.wasAskedFor);
+    const asked = all.filter(({ element }) => element.wasAttempted);
     const ended = (kind: Outcome['kind']): ElementOutcome[] =>
       asked.filter(({ outcome }) => outcome.kind === kind);
     const from = (provenance: Provenance): ElementOutcome[] =>
@@ -197,13 +197,13 @@ class SetFullJudge implements ObjectJudge<SetFullDetails> {
       stable: stable.length + stale.length,
       neverRead: neverRead.length,
       unproven: neverRead.filter(({ element }) => element.mustBeFrom < Infinity).length,
-      stale: listed(stale.sort(slowestFirst), elementDetails),
-      lost: listed(lost, elementDetails),
-      recovered: listed(from('recovered'), elementDetails),
-      refused: listed(from('refused'), elementDetails),
-      early: listed(from('early'), elementDetails),
-      phantom: listed(from('phantom'), elementDetails),
-      duplicated: listed([...this.#duplicates], ([{ value }, times]) => ({ element: value, times })),
+      stale: toTruncatedList(stale.sort(slowestFirst), elementDetails),
+      lost: toTruncatedList(lost, elementDetails),
+      recovered: toTruncatedList(from('recovered'), elementDetails),
+      refused: toTruncatedList(from('refused'), elementDetails),
+      early: toTruncatedList(from('early'), elementDetails),
+      phantom: toTruncatedList(from('phantom'), elementDetails),
+      duplicated: toTruncatedList([...this.#duplicates], ([{ value }, times]) => ({ element: value, times })),
       stableLatency: quantiles([...stable, ...stale].map(latencyOf)),
       lostLatency: quantiles(lost.map(latencyOf)),
       order: this.#order?.violation(possibleAddIntervals(asked)) ?? null,
@@ -295,8 +295,8 @@ export function stabilitySummary({
   linearizable,
   excused,
 }: SetFullDetails): string {
-  if (stable === 0) return `no element became stable in ${counted(reads, 'read')}`;
-  const parts = [`${counted(stable, 'element')} stable in ${counted(reads, 'read')}`];
+  if (stable === 0) return `no element became stable in ${formatCount(reads, 'read')}`;
+  const parts = [`${formatCount(stable, 'element')} stable in ${formatCount(reads, 'read')}`];
   if (linearizable) parts.push('linearizable');
   if (stale.count > 0) parts.push(`${stale.count} stale for up to ${stale.first[0]!.latency!.toFixed(1)} ms`);
   if (excused !== undefined) parts.push(`${excused} lost within \`durableAfter\``);

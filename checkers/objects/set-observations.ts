@@ -1,7 +1,7 @@
 /** Records which node acknowledged, returned or lacked each element of a set, and when. Positions are op indices. */
 import { isList } from '../../history/json.ts';
 import { isClientOp, type Json, type Op, type ProcessId } from '../../history/op.ts';
-import { identity } from '../identity.ts';
+import { identityKey } from '../identity.ts';
 import type { ElementLoss } from './set.ts';
 
 /** Undefined if the history does not name the node, which may then be any node. */
@@ -108,7 +108,7 @@ export class SetObservations {
 }
 
 function elementOf(set: ObservedSet, value: Json): ObservedElement {
-  const id = identity(value);
+  const id = identityKey(value);
   if (!set.elements.has(id)) set.elements.set(id, { set, adds: [], lastReturned: new Map() });
   return set.elements.get(id)!;
 }

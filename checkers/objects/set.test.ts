@@ -5,7 +5,7 @@ import type { ObjectsDetails } from './objects.ts';
 import { set, type SetDetails } from './set.ts';
 import { judge } from '../testing/judge.ts';
 import { ops } from '../testing/ops.ts';
-import { drawnCalls, simulate, formatHistory } from '../testing/simulate.ts';
+import { arbitraryCalls, simulate, formatHistory } from '../testing/simulate.ts';
 
 function detailsOf(details: Json): SetDetails {
   return (details as ObjectsDetails<SetDetails>).objects[0]!.details!;
@@ -236,7 +236,7 @@ describe('set', () => {
 });
 
 /** Histories of adds and reads on a correct set, followed by a final read. */
-const validHistories = drawnCalls({ add: fc.nat(5), read: fc.constant(undefined) }, 10).map(
+const validHistories = arbitraryCalls({ add: fc.nat(5), read: fc.constant(undefined) }, 10).map(
   ({ calls, schedule }) => {
     const history = simulate<readonly Json[]>(
       [],

@@ -17,11 +17,11 @@
  * Functions: `add` takes the element, `read` returns all elements. `details`: `SetDetails`.
  */
 import type { Json, Op } from '../../history/op.ts';
-import { elementAnomaly, violatedBy, type Anomaly, type ElementClass } from '../anomalies.ts';
-import { identity } from '../identity.ts';
-import { counted, listed, type TruncatedList } from '../listed.ts';
+import { elementAnomaly, invalidResultFields, type Anomaly, type ElementClass } from '../anomalies.ts';
+import { identityKey } from '../identity.ts';
+import { formatCount, toTruncatedList, type TruncatedList } from '../listed.ts';
 import { Objects, type Judgement, type ObjectJudge } from './objects.ts';
-import { contentOf, TrackedElement, ElementTable } from './set-elements.ts';
+import { elementsReadBy, TrackedElement, ElementTable } from './set-elements.ts';
 
 export const SET_FUNCTIONS = ['add', 'read'] as const;
 
@@ -76,14 +76,14 @@ class SetJudge implements ObjectJudge<SetDetails> {
   }
 
   invoked(invocation: Op): void {
-    if (invocation.f === 'add') this.#elements.added(invocation).invoke(invocation.index);
+    if (invocation.f === 'add') this.#elements.elementAddedBy(invocation).invoke(invocation.index);
   }
 
   completed(invocation: Op, completion: Op): void {
     if (invocation.f === 'add') {
-      this.#elements.added(invocation).complete(invocation.index, completion);
+      this.#elements.elementAddedBy(invocation).complete(invocation.index, completion);
     } else if (completion.type === 'ok') {
-      const content = contentOf(completion);
+      const content = elementsReadBy(completion);
       if (invocation.index < (this.#lastRead?.invoked ?? 0)) return;
       this.#lastRead = { invoked: invocation.index, completed: completion.index, content };
     }
@@ -95,11 +95,11 @@ class SetJudge implements ObjectJudge<SetDetails> {
     if (details.read === null) return unknown('the set was never read');
     if (finalReads !== undefined && details.read < finalReads) return unknown('no final read succeeded');
     const violations = this.#anomaliesOf(details);
-    if (violations.length > 0) return { ...violatedBy(violations), details };
+    if (violations.length > 0) return { ...invalidResultFields(violations), details };
     if (details.acknowledged === 0) return unknown('no add was acknowledged');
     const unproven = details.unproven.count;
     if (unproven > 0)
-      return unknown(`the last read was invoked before ${counted(unproven, 'add')} succeeded`);
+      return unknown(`the last read was invoked before ${formatCount(unproven, 'add')} succeeded`);
     return { verdict: 'valid', summary: summaryOf(details), details };
   }
 
@@ -127,7 +127,7 @@ class SetJudge implements ObjectJudge<SetDetails> {
     };
     const twice = new Set<number | string>();
     for (const value of read.content) {
-      const id = identity(value);
+      const id = identityKey(value);
       if (present.has(id) && !twice.has(id)) {
         twice.add(id);
         found.duplicated.push(value);
@@ -140,13 +140,13 @@ class SetJudge implements ObjectJudge<SetDetails> {
       const { value, mustBeFrom } = element;
       if (mustBeFrom === Infinity) continue;
       acknowledged++;
-      if (!this.#lastRead || present.has(identity(value))) continue;
+      if (!this.#lastRead || present.has(identityKey(value))) continue;
       const loss = { added: element.mayBeFrom, known: mustBeFrom, missed: read.completed };
       if (this.#options.mayBeLost?.(loss)) excused++;
       else (mustBeFrom < read.invoked ? found.lost : found.unproven).push(value);
     }
     for (const value of present.values()) {
-      const provenance = this.#elements.of(value).provenance(read.completed);
+      const provenance = this.#elements.getOrCreate(value).provenance(read.completed);
       if (provenance === 'added' || provenance === 'recovered') found.ok.push(value);
       if (provenance === 'recovered') found.recovered.push(value);
       if (provenance === 'refused') found.refused.push(value);
@@ -158,19 +158,19 @@ class SetJudge implements ObjectJudge<SetDetails> {
       acknowledged,
       read: this.#lastRead?.invoked ?? null,
       ok: found.ok.length,
-      recovered: listed(found.recovered, show),
-      lost: listed(found.lost, show),
-      unexpected: listed(found.unexpected, show),
-      refused: listed(found.refused, show),
-      duplicated: listed(found.duplicated, show),
-      unproven: listed(found.unproven, show),
+      recovered: toTruncatedList(found.recovered, show),
+      lost: toTruncatedList(found.lost, show),
+      unexpected: toTruncatedList(found.unexpected, show),
+      refused: toTruncatedList(found.refused, show),
+      duplicated: toTruncatedList(found.duplicated, show),
+      unproven: toTruncatedList(found.unproven, show),
       ...(excused > 0 && { excused }),
     };
   }
 }
 
 function summaryOf({ attempted, acknowledged, ok, recovered, excused }: SetDetails): string {
-  const known = `${counted(acknowledged, 'acknowledged element')} of ${attempted}`;
+  const known = `${formatCount(acknowledged, 'acknowledged element')} of ${attempted}`;
   const lost = excused === undefined ? 'nothing lost' : `${excused} lost within \`durableAfter\``;
   return `${lost} of ${known}; ${ok} read, ${recovered.count} of them recovered`;
 }

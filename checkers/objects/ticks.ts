@@ -9,7 +9,7 @@
  * Function: `tick` returns a number. `details`: `TicksDetails`.
  */
 import type { Op } from '../../history/op.ts';
-import { counted, listed, type TruncatedList } from '../listed.ts';
+import { formatCount, toTruncatedList, type TruncatedList } from '../listed.ts';
 import { MalformedOpError, Objects, type Judgement, type ObjectJudge } from './objects.ts';
 
 export const TICKS_FUNCTIONS = ['tick'] as const;
@@ -68,7 +68,7 @@ class TicksJudge implements ObjectJudge<TicksDetails> {
     const details: TicksDetails = {
       attempted: this.#attemptCount,
       acknowledged: this.#acknowledgedCount,
-      backwards: listed(this.#reversals, (pair) => pair),
+      backwards: toTruncatedList(this.#reversals, (pair) => pair),
     };
     const [first] = this.#reversals;
     if (first !== undefined) {
@@ -81,7 +81,7 @@ class TicksJudge implements ObjectJudge<TicksDetails> {
       return { verdict: 'unknown', summary: 'no timestamp was returned', details };
     return {
       verdict: 'valid',
-      summary: `${counted(this.#acknowledgedCount, 'timestamp')}, none decreasing`,
+      summary: `${formatCount(this.#acknowledgedCount, 'timestamp')}, none decreasing`,
       details,
     };
   }

@@ -5,8 +5,8 @@ import type { Json, Op } from '../../history/op.ts';
 import type { ObjectsDetails } from './objects.ts';
 import { judge } from '../testing/judge.ts';
 import { ops } from '../testing/ops.ts';
-import { drawnCalls, simulate, formatHistory, type ApplyOperation } from '../testing/simulate.ts';
-import { hasOrder, inRealTime, operationsOf, type StepFunction } from '../testing/some-order.ts';
+import { arbitraryCalls, simulate, formatHistory, type ApplyOperation } from '../testing/simulate.ts';
+import { hasOrder, precedesInRealTime, operationsOf, type StepFunction } from '../testing/some-order.ts';
 import { totalQueue, type TotalQueueDetails } from './total-queue.ts';
 
 const ACKNOWLEDGED_ENQUEUE = `0 0 invoke enqueue 1
@@ -259,7 +259,7 @@ const ARGUMENTS_BY_FUNCTION = {
   dequeue: fc.constant(undefined),
   drain: fc.constant(undefined),
 };
-const randomCalls = drawnCalls(ARGUMENTS_BY_FUNCTION, 10);
+const randomCalls = arbitraryCalls(ARGUMENTS_BY_FUNCTION, 10);
 
 /** Simulates the calls, followed by a final drain. */
 function historyOf(
@@ -322,12 +322,12 @@ describe('properties of total-queue', () => {
 
   test('brute force finds no valid order for a history that the check calls invalid', () => {
     const mutated = fc.record({
-      calls: drawnCalls(ARGUMENTS_BY_FUNCTION, 5),
+      calls: arbitraryCalls(ARGUMENTS_BY_FUNCTION, 5),
       value: fc.nat(4),
       at: fc.nat(),
     });
     const explained = (history: readonly Op[]): boolean =>
-      hasOrder({ content: [], mayTake: 0 }, bagStep, operationsOf(history, []), inRealTime);
+      hasOrder({ content: [], mayTake: 0 }, bagStep, operationsOf(history, []), precedesInRealTime);
     let invalid = 0;
     fc.assert(
       fc.property(mutated, ({ calls, value, at }) => {

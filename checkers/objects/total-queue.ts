@@ -20,9 +20,9 @@
  */
 import { isList } from '../../history/json.ts';
 import type { Json, Op } from '../../history/op.ts';
-import { elementAnomaly, violatedBy, type Anomaly, type ElementClass } from '../anomalies.ts';
-import { identity } from '../identity.ts';
-import { counted, listed, type TruncatedList } from '../listed.ts';
+import { elementAnomaly, invalidResultFields, type Anomaly, type ElementClass } from '../anomalies.ts';
+import { identityKey } from '../identity.ts';
+import { formatCount, toTruncatedList, type TruncatedList } from '../listed.ts';
 import { MalformedOpError, Objects, type Judgement, type ObjectJudge } from './objects.ts';
 
 export const QUEUE_FUNCTIONS = ['enqueue', 'dequeue', 'drain'] as const;
@@ -133,14 +133,14 @@ class TotalQueueJudge implements ObjectJudge<TotalQueueDetails> {
     });
     const lost = this.#sumOverTallies((tally) => this.#lostCopies(tally));
     const violations = this.#anomaliesOf(details, lost);
-    if (violations.length > 0) return { ...violatedBy(violations), details };
+    if (violations.length > 0) return { ...invalidResultFields(violations), details };
     if (lost > 0) {
-      const many = `${counted(lost, 'acknowledged element')} never dequeued`;
+      const many = `${formatCount(lost, 'acknowledged element')} never dequeued`;
       return judgement('unknown', `${many}; dequeues with an unknown outcome may have removed them`);
     }
     const remaining = this.#sumOverTallies((tally) => this.#remainingCopies(tally));
     if (remaining > 0) {
-      const many = `${counted(remaining, 'acknowledged element')} never dequeued`;
+      const many = `${formatCount(remaining, 'acknowledged element')} never dequeued`;
       return judgement('unknown', `${many}; no later drain shows whether they are still queued`);
     }
     if (details.acknowledged === 0) return judgement('unknown', 'no enqueue was acknowledged');
@@ -160,7 +160,7 @@ class TotalQueueJudge implements ObjectJudge<TotalQueueDetails> {
   }
 
   #tallyFor(element: Json): Tally {
-    const id = identity(element);
+    const id = identityKey(element);
     let tally = this.#tallies.get(id);
     if (!tally) {
       tally = {
@@ -207,7 +207,7 @@ class TotalQueueJudge implements ObjectJudge<TotalQueueDetails> {
     const tallies = [...this.#tallies.values()];
     const those = (count: (tally: Tally) => number): TruncatedList<ElementCount> => {
       const found = tallies.filter((tally) => count(tally) > 0);
-      return listed(found, (tally) => ({ element: tally.element, times: count(tally) }));
+      return toTruncatedList(found, (tally) => ({ element: tally.element, times: count(tally) }));
     };
     return {
       attempted: this.#sumOverTallies(({ attempted }) => attempted),
@@ -246,7 +246,7 @@ function recoveredDequeueCount({ attempted, failed, acknowledged, dequeuedCount 
 
 function summaryOf({ acknowledged, dequeued, recovered, duplicated }: TotalQueueDetails): string {
   const parts = [
-    `${counted(acknowledged, 'acknowledged element')} dequeued and none lost, ${dequeued} dequeued in total`,
+    `${formatCount(acknowledged, 'acknowledged element')} dequeued and none lost, ${dequeued} dequeued in total`,
   ];
   if (recovered.count > 0) parts.push(`${recovered.count} recovered`);
   if (duplicated.count > 0) parts.push(`${duplicated.count} more than once`);

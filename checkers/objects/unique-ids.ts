@@ -6,8 +6,8 @@
  */
 import { formatValue } from '../../history/notation.ts';
 import type { Json, Op, ProcessId } from '../../history/op.ts';
-import { identity } from '../identity.ts';
-import { counted, listed, type TruncatedList } from '../listed.ts';
+import { identityKey } from '../identity.ts';
+import { formatCount, toTruncatedList, type TruncatedList } from '../listed.ts';
 import { MalformedOpError, Objects, type Judgement, type ObjectJudge } from './objects.ts';
 
 export const UNIQUE_IDS_FUNCTIONS = ['generate'] as const;
@@ -67,7 +67,7 @@ class UniqueIdsJudge implements ObjectJudge<UniqueIdsDetails> {
     if (id === undefined || id === null) throw new MalformedOpError(completion, 'expected an id');
     this.#acknowledgedCount++;
     this.#range.add(id);
-    const name = identity(id);
+    const name = identityKey(id);
     const receipt = { index, process, node: node ?? null };
     const first = this.#firstRecipients.get(name);
     if (!first) {
@@ -85,17 +85,21 @@ class UniqueIdsJudge implements ObjectJudge<UniqueIdsDetails> {
     const details: UniqueIdsDetails = {
       attempted: this.#attemptCount,
       acknowledged: this.#acknowledgedCount,
-      duplicated: listed(duplicates, ({ id, times, to }) => ({ id, times, to })),
-      range: this.#range.ends,
+      duplicated: toTruncatedList(duplicates, ({ id, times, to }) => ({ id, times, to })),
+      range: this.#range.bounds,
     };
     const worst = duplicates[0];
     if (worst) {
       const to = worst.to.map(({ index }) => index).join(', ');
-      const summary = `${counted(duplicates.length, 'id')} generated more than once: id ${formatValue(worst.id)} was returned ${worst.times} times (ops ${to}${worst.times > worst.to.length ? ', …' : ''})`;
+      const summary = `${formatCount(duplicates.length, 'id')} generated more than once: id ${formatValue(worst.id)} was returned ${worst.times} times (ops ${to}${worst.times > worst.to.length ? ', …' : ''})`;
       return { verdict: 'invalid', summary, details };
     }
     if (this.#acknowledgedCount === 0) return { verdict: 'unknown', summary: 'no id was generated', details };
-    return { verdict: 'valid', summary: `${counted(this.#acknowledgedCount, 'id')}, all distinct`, details };
+    return {
+      verdict: 'valid',
+      summary: `${formatCount(this.#acknowledgedCount, 'id')}, all distinct`,
+      details,
+    };
   }
 }
 
@@ -104,7 +108,7 @@ class Range {
   #idRange: readonly [number, number] | readonly [string, string] | undefined;
   #hasMixedTypes = false;
 
-  get ends(): readonly [Json, Json] | null {
+  get bounds(): readonly [Json, Json] | null {
     return this.#hasMixedTypes ? null : (this.#idRange ?? null);
   }
 

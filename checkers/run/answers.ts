@@ -4,7 +4,7 @@
  * `AnswersDetails`.
  */
 import { isClientOp, type Op } from '../../history/op.ts';
-import { listed, type TruncatedList } from '../listed.ts';
+import { toTruncatedList, type TruncatedList } from '../listed.ts';
 import type { Checker, CheckResult } from '../types.ts';
 
 export const WRONG_ANSWER = 'wrong answer: ';
@@ -41,7 +41,7 @@ export class Answers implements Checker {
 
   finish(): CheckResult {
     const never = [...this.#neverSucceeded].filter(([f]) => !this.#succeededFunctions.has(f));
-    const wrong = listed(this.#wrongAnswers, ({ index, node, error = '' }) => ({
+    const wrong = toTruncatedList(this.#wrongAnswers, ({ index, node, error = '' }) => ({
       index,
       node: node ?? null,
       what: error.slice(WRONG_ANSWER.length),

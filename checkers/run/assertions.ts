@@ -48,7 +48,7 @@ export class Assertions implements Checker {
     const evaluated = new Set<string>();
     for (const { node, lines } of this.#outputs)
       for (const line of lines) {
-        const assertion = assertionIn(line);
+        const assertion = parseAssertion(line);
         // The SDKs list every assertion at startup, with `hit: false`.
         if (memberOf(assertion, 'hit') !== true) continue;
         const message = String(memberOf(assertion, 'message'));
@@ -94,7 +94,7 @@ function failureText({ node, message, location }: FailedAssertion): string {
   return `an assertion failed on ${node}: ${message}${location === null ? '' : `; see ${location}`}`;
 }
 
-function assertionIn(line: string): Json | undefined {
+function parseAssertion(line: string): Json | undefined {
   try {
     return memberOf(JSON.parse(line) as Json, 'antithesis_assert');
   } catch {

@@ -9,7 +9,7 @@
 import { ByProcess } from '../../history/by-process.ts';
 import { isClientOp, type Json, type Op } from '../../history/op.ts';
 import { ByFunction } from '../by-function.ts';
-import { FaultLog, startOf, wasActive, type Fault } from './faults.ts';
+import { FaultLog, displayedStartTime, wasActive, type Fault } from './faults.ts';
 import type { Checker, CheckResult } from '../types.ts';
 import { WorkloadPauses } from './workload-pauses.ts';
 
@@ -117,7 +117,7 @@ export class Availability implements Checker {
     const invoked = this.#pendingInvocations.get(op.process);
     if (invoked === undefined) return;
     this.#pendingInvocations.set(op.process, undefined);
-    const outcomes = segment.functions.of(op.f);
+    const outcomes = segment.functions.getOrCreate(op.f);
     if (op.type === 'ok') outcomes.ok++;
     else if (op.type === 'fail') outcomes.fail++;
     else outcomes.info++;
@@ -154,7 +154,7 @@ export class Availability implements Checker {
       targets: fault.targets,
       observed: fault.observed ?? null,
       from: fault.from,
-      started: startOf(fault),
+      started: displayedStartTime(fault),
       until: fault.until ?? null,
       firstOk: firstOk === undefined ? null : this.#activeTimeBetween(fault.from, firstOk) / 1e6,
       ...served,

@@ -4,7 +4,7 @@
  * too, so a trace alone never counts: a report must begin with the runtime's own heading.
  */
 import { stripVTControlCharacters } from 'node:util';
-import { shownLine } from './log-lines.ts';
+import { formatLogLine } from './log-lines.ts';
 import { kindOfQuote } from './log-template.ts';
 
 export interface CrashReport {
@@ -96,7 +96,7 @@ export function crashReportsIn(output: Iterable<string>): readonly CrashReport[]
     const { heading, line, following } = open.shift()!;
     const cause = FORMATS.find((format) => format.heading.test(heading))!.cause(heading, following);
     if (cause === undefined) return;
-    const text = shownLine(cause.trim());
+    const text = formatLogLine(cause.trim());
     const template = kindOfQuote(text);
     if (!reports.has(template))
       reports.set(template, { text, template, heading, line, isDisconnect: DISCONNECT_PATTERN.test(text) });

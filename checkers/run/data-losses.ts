@@ -26,7 +26,7 @@ export type TimedLoss = NodeLoss & { readonly time: number };
 const MAX_LISTED = 3;
 
 /** Reads the `lost` member of a fault's evidence. */
-export function lossesIn(evidence: Json): readonly NodeLoss[] {
+export function parseLosses(evidence: Json): readonly NodeLoss[] {
   const lost = memberOf(evidence, 'lost');
   if (lost === undefined || !isObject(lost)) return [];
   return Object.entries(lost).map(([node, loss]) => {
@@ -49,7 +49,9 @@ export function lossesIn(evidence: Json): readonly NodeLoss[] {
 }
 
 export function lossesOf(faults: readonly Fault[]): readonly TimedLoss[] {
-  return faults.flatMap(({ evidence, from }) => lossesIn(evidence).map((loss) => ({ ...loss, time: from })));
+  return faults.flatMap(({ evidence, from }) =>
+    parseLosses(evidence).map((loss) => ({ ...loss, time: from })),
+  );
 }
 
 export function hasLostData({ files, names }: NodeLoss): boolean {

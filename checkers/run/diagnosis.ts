@@ -1,8 +1,8 @@
 /** Says what the statuses and logs of the nodes show, for a run in which operations never succeeded. */
 import type { Op } from '../../history/op.ts';
-import { sampleOf } from '../invariants/samples.ts';
+import { parseNodeSample } from '../invariants/samples.ts';
 import { joinWithAnd } from '../wording.ts';
-import { NODE_LOG, shownLine, type LogLines } from './log-lines.ts';
+import { NODE_LOG, formatLogLine, type LogLines } from './log-lines.ts';
 import { templateOf } from './log-template.ts';
 
 const PROBLEM_PATTERN =
@@ -24,7 +24,7 @@ export class Diagnosis {
   #hasLeader = false;
 
   push(op: Op): void {
-    const sample = sampleOf(op);
+    const sample = parseNodeSample(op);
     if (sample === undefined) return;
     const { node, state, status } = sample;
     if (status === undefined) {
@@ -48,7 +48,7 @@ export class Diagnosis {
     if (!nodes.some(([, { hasReported }]) => hasReported)) return [];
     const groups = [...new Set(nodes.map(([, { last }]) => last))].map((text) => {
       const names = nodes.filter(([, { last }]) => last === text).map(([node]) => node);
-      return `${joinWithAnd(names)} ${shownLine(text)}`;
+      return `${joinWithAnd(names)} ${formatLogLine(text)}`;
     });
     return [`last statuses: ${groups.join('; ')}${this.#conclusionText()}`];
   }
@@ -84,7 +84,7 @@ function logSentence(logs: Iterable<LogLines>): readonly string[] {
   const quoted = problem ?? sorted[0];
   if (quoted === undefined) return hasOutputFile ? ['the nodes printed nothing'] : [];
   const { node, line, count } = quoted;
-  const text = shownLine(line.length > MAX_LINE_LENGTH ? `${line.slice(0, MAX_LINE_LENGTH)}…` : line);
+  const text = formatLogLine(line.length > MAX_LINE_LENGTH ? `${line.slice(0, MAX_LINE_LENGTH)}…` : line);
   const times = count === 1 ? 'once' : `${count} times`;
   return [`most frequent ${problem ? 'problem' : 'line'} in the logs (${times}), from ${node}: ${text}`];
 }

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import type { CheckResult, Verdict } from '../types.ts';
-import { afterEarlyEnd } from './early-end.ts';
+import { adjustForEarlyEnd } from './early-end.ts';
 
 const results = (logs: Verdict): CheckResult[] => [
   { checker: 'logs', verdict: logs, summary: '', details: null },
@@ -9,9 +9,9 @@ const results = (logs: Verdict): CheckResult[] => [
 ];
 
 test('after a violation ends a run early, the non-vacuity check is reported as not checked', () => {
-  expect(afterEarlyEnd(results('invalid')).map(({ checker, summary }) => [checker, summary])).toEqual([
+  expect(adjustForEarlyEnd(results('invalid')).map(({ checker, summary }) => [checker, summary])).toEqual([
     ['logs', ''],
     ['non-vacuity', 'not checked: the run ended early'],
   ]);
-  expect(afterEarlyEnd(results('valid'))).toEqual(results('valid'));
+  expect(adjustForEarlyEnd(results('valid'))).toEqual(results('valid'));
 });

@@ -5,7 +5,7 @@ import type { CheckResult } from '../types.ts';
  * Adjusts the check results of a run that stopped at a violation. Stopping cuts off pending operations and later
  * faults, so the run's goals cannot be measured, and advice to make the run longer would be wrong.
  */
-export function afterEarlyEnd(results: readonly CheckResult[]): readonly CheckResult[] {
+export function adjustForEarlyEnd(results: readonly CheckResult[]): readonly CheckResult[] {
   const others = results.filter(({ checker }) => checker !== 'goals');
   if (!others.some(({ verdict }) => verdict === 'invalid')) return results;
   return others.map((result) =>

@@ -5,9 +5,9 @@
  * those two times. They report what coincided with the violation and do not claim that it was the cause.
  */
 import { isList, memberOf } from '../../history/json.ts';
-import { counted } from '../listed.ts';
+import { formatCount } from '../listed.ts';
 import { joinWithAnd, seconds } from '../wording.ts';
-import { lossesIn } from './data-losses.ts';
+import { parseLosses } from './data-losses.ts';
 import { wasActive, type Fault, type OpPosition } from './faults.ts';
 
 /** The part of a history that a proof covers. Positions are op indices. */
@@ -69,7 +69,7 @@ export function faultSentences(faults: readonly Fault[], span: ProofSpan): reado
   const omitted = relevant.length - chosen.length;
   return [
     ...chosen.map((fault) => describeFault(fault, started, span)),
-    ...(omitted === 0 ? [] : [`The same period had ${counted(omitted, 'more fault')}.`]),
+    ...(omitted === 0 ? [] : [`The same period had ${formatCount(omitted, 'more fault')}.`]),
   ];
 }
 
@@ -93,7 +93,7 @@ export function firstStopBetween(
 
 /** Returns how a fault ended its targets' processes, if it did. A crash that dropped unsynced data is a power loss. */
 export function stopKindOf({ name, evidence }: Fault): (typeof STOP_KINDS)[number] | undefined {
-  if (name === 'crash' && lossesIn(evidence).some(({ loses }) => loses !== 'nothing')) return 'power-loss';
+  if (name === 'crash' && parseLosses(evidence).some(({ loses }) => loses !== 'nothing')) return 'power-loss';
   return STOP_KINDS.find((kind) => kind === name);
 }
 

@@ -3,7 +3,7 @@
  * `nemesis-hand` for manual faults) records `<fault>.start` and `<fault>.stop`, each as an invocation and a completion.
  *
  * A fault may be active from `from` to `until`. It is certainly active from `started` to `stopping`. Every view that
- * shows a start time uses `startOf`.
+ * shows a start time uses `displayedStartTime`.
  */
 import type { Json, Op } from '../../history/op.ts';
 import { JepsenNemesis } from './jepsen-faults.ts';
@@ -143,7 +143,7 @@ export class FaultLog {
 }
 
 /** Returns the start time that people see: the start's completion, or its invocation while it is pending. */
-export function startOf({ started, from }: Fault): number {
+export function displayedStartTime({ started, from }: Fault): number {
   return started?.time ?? from;
 }
 

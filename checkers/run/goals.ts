@@ -3,7 +3,7 @@
  * counts come from the `traffic` entry that the host records before the final reads. `details`: `GoalsDetails`.
  */
 import { isClientOp, type Json, type Op } from '../../history/op.ts';
-import { ConvergenceChecker, type EverywhereDetails } from '../objects/convergence.ts';
+import { ConvergenceChecker, type ConvergenceDetails } from '../objects/convergence.ts';
 import type { Quantiles } from '../objects/quantiles.ts';
 import type { Checker, CheckResult } from '../types.ts';
 
@@ -25,7 +25,7 @@ export type GoalsDetails = {
   readonly missed: readonly string[];
 };
 
-export class GoalsMet implements Checker {
+export class GoalsChecker implements Checker {
   readonly #goals: Goals;
   readonly #convergence: ConvergenceChecker | undefined;
   #traffic: Json | undefined;
@@ -51,11 +51,11 @@ export class GoalsMet implements Checker {
 
   finish(): CheckResult {
     const each = (count: number): number => Math.round((100 * count) / this.#operations) / 100;
-    const traffic = this.#operations === 0 ? undefined : trafficIn(this.#traffic);
+    const traffic = this.#operations === 0 ? undefined : parseTraffic(this.#traffic);
     const types = Object.fromEntries(
       Object.entries(traffic?.types ?? {}).map(([type, count]) => [type, each(count)]),
     );
-    const reached = this.#convergence?.finish().details as EverywhereDetails | null | undefined;
+    const reached = this.#convergence?.finish().details as ConvergenceDetails | null | undefined;
     const found = {
       messagesPerOp: traffic ? each(traffic.messages) : null,
       types,
@@ -125,7 +125,7 @@ function atLeast(found: number | null, goal: number | undefined): GoalResult | u
   return { goal: 'availability', text, isMet, isKnown };
 }
 
-function trafficIn(
+function parseTraffic(
   value: Json | undefined,
 ): { messages: number; types: { [type: string]: number } } | undefined {
   if (typeof value !== 'object' || value === null || !('messages' in value)) return undefined;

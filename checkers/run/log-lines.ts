@@ -18,14 +18,14 @@ const COPIED_LINE = /^\{"time":[\d.]+,"incarnation":\d+,"event":"/;
 const OMISSION_NOTICE = /"event":"(\[faultline: skipped |log-full")/;
 
 /** Returns the line of output that a record of `node.log` holds. Returns any other line unchanged. */
-export function outputIn(line: string): string {
+export function extractOutputLine(line: string): string {
   if (!COPIED_LINE.test(line) || !line.endsWith('"}')) return line;
-  const strings = stringsIn(line);
+  const strings = jsonStringValues(line);
   return strings.length === 1 ? strings[0]! : line;
 }
 
 /** Returns the top-level string values of a line that is a JSON object. */
-export function stringsIn(line: string): readonly string[] {
+export function jsonStringValues(line: string): readonly string[] {
   if (!line.startsWith('{')) return [];
   try {
     return Object.values(JSON.parse(line) as object).filter((value) => typeof value === 'string');
@@ -35,7 +35,7 @@ export function stringsIn(line: string): readonly string[] {
 }
 
 /** Shortens a line and escapes its control characters, because the system under test must not control the terminal. */
-export function shownLine(line: string): string {
+export function formatLogLine(line: string): string {
   const text = line.length > MAX_TEXT_LENGTH ? `${line.slice(0, MAX_TEXT_LENGTH)}…` : line;
   return text.replace(/[\p{Cc}\p{Cf}\p{Cs}\u2028\u2029]/gu, (character) => {
     const code = character.codePointAt(0)!;

@@ -9,7 +9,14 @@
 import { stripVTControlCharacters } from 'node:util';
 import { firstOfEachKind, type Anomaly } from '../anomalies.ts';
 import type { Checker, CheckResult, Verdict } from '../types.ts';
-import { LostOutput, NODE_LOG, outputIn, shownLine, stringsIn, type LogLines } from './log-lines.ts';
+import {
+  LostOutput,
+  NODE_LOG,
+  extractOutputLine,
+  formatLogLine,
+  jsonStringValues,
+  type LogLines,
+} from './log-lines.ts';
 import { kindOfQuote } from './log-template.ts';
 
 export type LogPatternDetails = {
@@ -79,7 +86,7 @@ export class LogPattern implements Checker {
         for (const text of log.lines) {
           line++;
           lost.push(log, text);
-          if (this.#isMatch(text)) this.#add({ node, file, line }, outputIn(text));
+          if (this.#isMatch(text)) this.#add({ node, file, line }, extractOutputLine(text));
         }
       } catch (error) {
         problems.push({ node, file, error: error instanceof Error ? error.message : String(error) });
@@ -107,13 +114,15 @@ export class LogPattern implements Checker {
   /** A JavaScript node's `env.log()` writes JSON lines, so an anchored pattern is also tried on their strings. */
   #isMatch(line: string): boolean {
     if (this.#pattern.test(line)) return true;
-    return this.#pattern.source.includes('^') && stringsIn(line).some((text) => this.#pattern.test(text));
+    return (
+      this.#pattern.source.includes('^') && jsonStringValues(line).some((text) => this.#pattern.test(text))
+    );
   }
 
   #add(place: Omit<LogMatch, 'text'>, output: string): void {
-    const match = { ...place, text: shownLine(output) };
+    const match = { ...place, text: formatLogLine(output) };
     // The copy in `node.log` has no colours and no trailing spaces.
-    const plain = shownLine(stripVTControlCharacters(output).trimEnd());
+    const plain = formatLogLine(stripVTControlCharacters(output).trimEnd());
     const copies = this.#copiedLineCounts.get(plain) ?? 0;
     if (place.file === NODE_LOG) this.#copiedLineCounts.set(plain, copies + 1);
     else if (copies > 0) return void this.#copiedLineCounts.set(plain, copies - 1);

@@ -1,6 +1,6 @@
 /** Finds the crashes that only a node's output shows: those of a thread or a child process, which the node survives. */
 import { crashReportsIn, type CrashReport } from './crash-reports.ts';
-import { isRemovalNotice, NODE_LOG, outputIn, type LogLines } from './log-lines.ts';
+import { isRemovalNotice, NODE_LOG, extractOutputLine, type LogLines } from './log-lines.ts';
 
 export interface LoggedCrash extends CrashReport {
   readonly node: string;
@@ -21,7 +21,7 @@ export function loggedCrashesIn(logs: () => Iterable<LogLines>): LoggedCrashes {
       try {
         for (const line of lines) {
           if (isRemovalNotice(line)) incomplete.add(node);
-          const text = file === NODE_LOG ? outputIn(line) : line;
+          const text = file === NODE_LOG ? extractOutputLine(line) : line;
           // A record of a JavaScript node is data, not output.
           yield file === NODE_LOG && text.startsWith('{"time":') ? '' : text;
         }

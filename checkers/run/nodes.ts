@@ -84,7 +84,7 @@ export class Nodes implements Checker {
       reason: op.error ?? '',
     };
     const isRestartDisturbed = this.#restarts.isDisturbed(exit.node, faults);
-    const isSecondRestart = this.#restarts.isSecond(exit.node);
+    const isSecondRestart = this.#restarts.isSecondRestart(exit.node);
     const failedRestart = this.#restarts.failedRestart(op, faults);
     // The exit at a second restart adds nothing if the first one was already a violation.
     const last = this.#nodeExits.findLast(({ node }) => node === exit.node);

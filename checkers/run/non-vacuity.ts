@@ -15,13 +15,13 @@
 import { isClientOp, MISMATCH, type Op } from '../../history/op.ts';
 import { bystanderWarnings, mayAffect } from './bystanders.ts';
 import { Diagnosis } from './diagnosis.ts';
-import { FaultLog, isForeign, startOf, wasActive, type Fault } from './faults.ts';
+import { FaultLog, isForeign, displayedStartTime, wasActive, type Fault } from './faults.ts';
 import type { Checker, CheckResult } from '../types.ts';
 import { ErrorCounts, FunctionOutcomes, type FailedFunction } from './function-outcomes.ts';
 import type { LogLines } from './log-lines.ts';
 import { NodeUse } from './node-use.ts';
 import { killedByShutdown, whyNeverActive, otherMomentsText, withoutEffectText } from './vacuity-advice.ts';
-import { machineIn, neverSucceededText, trafficText, type MachineLoad } from './traffic-text.ts';
+import { parseMachineLoad, neverSucceededText, trafficText, type MachineLoad } from './traffic-text.ts';
 import { WorkloadPauses } from './workload-pauses.ts';
 
 /** A compare-and-set that always mismatches is reported only if it was invoked at least this often. */
@@ -128,7 +128,7 @@ export class NonVacuity implements Checker {
       if (op.process === 'host' && op.f === 'lost') this.#lostControl = op.error ?? 'lost control of a node';
       if (op.process === 'host' && op.f === 'needed' && Array.isArray(op.value))
         this.#neededNodes = op.value.map(String);
-      if (op.process === 'host' && op.f === 'machine') this.#machineLoad = machineIn(op);
+      if (op.process === 'host' && op.f === 'machine') this.#machineLoad = parseMachineLoad(op);
       if (op.process === 'host' && op.f === 'strangers' && typeof op.value === 'number')
         this.#foreignConnections = op.value;
       if (op.process === 'host' && op.f === 'reached' && typeof op.value === 'string')
@@ -296,7 +296,7 @@ function faultsText(on: readonly Fault[], observed: number): string {
 function missingEffectProblems(fault: Fault): string[] {
   if (isForeign(fault)) return [];
   const { name, lane, outcome, observed, idle, problem } = fault;
-  const which = `${name} of ${lane} at ${(startOf(fault) / 1e9).toFixed(1)} s`;
+  const which = `${name} of ${lane} at ${(displayedStartTime(fault) / 1e9).toFixed(1)} s`;
   if (outcome === 'failed') return [`${which} failed${problem === undefined ? '' : `: ${problem}`}`];
   if (outcome === 'starting') return [`${which} never became active`];
   if (outcome === 'skipped' || idle || observed === true) return [];

@@ -56,7 +56,7 @@ export class Restarts {
   }
 
   /** Returns whether the node has not answered a client since the runner started it a second time. */
-  isSecond(node: string): boolean {
+  isSecondRestart(node: string): boolean {
     return this.#latestRestarts.get(node)?.isSecond === true;
   }
 

@@ -64,14 +64,14 @@ export class Stats implements Checker {
       this.#firstOpTime ??= op.time;
       this.#invokedCount++;
       this.#pendingInvocations.set(op.process, op);
-      this.#functions.of(op.f).invoked++;
+      this.#functions.getOrCreate(op.f).invoked++;
       return;
     }
     const invocation = this.#pendingInvocations.get(op.process);
     if (!invocation) return;
     this.#pendingInvocations.set(op.process, undefined);
     this.#lastOpTime = op.time;
-    this.#functions.of(invocation.f).add(op.type, op.time - invocation.time);
+    this.#functions.getOrCreate(invocation.f).add(op.type, op.time - invocation.time);
   }
 
   finish(): CheckResult {

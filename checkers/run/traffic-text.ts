@@ -13,7 +13,7 @@ export interface MachineLoad {
   readonly processors: number;
 }
 
-export function machineIn({ value }: Op): MachineLoad | undefined {
+export function parseMachineLoad({ value }: Op): MachineLoad | undefined {
   if (typeof value !== 'object' || value === null) return undefined;
   const { idle, load, processors } = value as { readonly [key: string]: Json };
   if (typeof idle !== 'number' || typeof load !== 'number' || typeof processors !== 'number')

@@ -15,7 +15,7 @@
  */
 import { isList, memberOf } from '../../history/json.ts';
 import { isClientOp, type Op, type ProcessId } from '../../history/op.ts';
-import { counted, listed, type TruncatedList } from '../listed.ts';
+import { formatCount, toTruncatedList, type TruncatedList } from '../listed.ts';
 import type { Checker, CheckResult } from '../types.ts';
 import { errorKind } from './error-kind.ts';
 import { FaultLog } from './faults.ts';
@@ -81,7 +81,7 @@ export class Unreadable implements Checker {
 
   finish(): CheckResult {
     const found = this.keys();
-    const details: UnreadableDetails = { unreadable: listed(found, (one) => one) };
+    const details: UnreadableDetails = { unreadable: toTruncatedList(found, (one) => one) };
     const [first] = found;
     if (first === undefined)
       return {
@@ -91,7 +91,7 @@ export class Unreadable implements Checker {
         details,
       };
     const { key, error, failed } = first;
-    const others = found.length > 1 ? ` and ${counted(found.length - 1, 'other key')}` : '';
+    const others = found.length > 1 ? ` and ${formatCount(found.length - 1, 'other key')}` : '';
     const summary = `unreadable data: ${key || 'the object'}${others} had acknowledged writes, but could not be read after the heal although the system answered; op ${failed} got “${error}”`;
     return {
       checker: 'unreadable',

@@ -6,9 +6,9 @@ import { type Json, type Op } from '../../history/op.ts';
 import { Sequential, type SequentialDetails } from './sequential.ts';
 import { judge } from '../testing/judge.ts';
 import { ops } from '../testing/ops.ts';
-import { drawnCalls, simulate, formatHistory, type ApplyOperation } from '../testing/simulate.ts';
-import { hasOrder, inProcess, operationsOf, type StepFunction } from '../testing/some-order.ts';
-import { draws } from '../../testing/same-draws.ts';
+import { arbitraryCalls, simulate, formatHistory, type ApplyOperation } from '../testing/simulate.ts';
+import { hasOrder, precedesInProcess, operationsOf, type StepFunction } from '../testing/some-order.ts';
+import { caseCount } from '../../testing/same-draws.ts';
 
 const STALE_READ = `0 0 invoke write x 1
                1 0 ok     write x
@@ -179,7 +179,7 @@ const step: StepFunction<Registers> = (state, { f, key, value }, output) => {
   return answer === (f === 'cas' ? output.ok : output.value) ? after : ILLEGAL;
 };
 
-const randomCalls = drawnCalls(
+const randomCalls = arbitraryCalls(
   {
     read: fc.constant(undefined),
     write: fc.nat(2),
@@ -241,11 +241,11 @@ const serialHistories = fc.array(processProgram, { minLength: 2, maxLength: 3 })
 );
 
 function isSequential(history: readonly Op[]): boolean {
-  return hasOrder<Registers>({}, step, operationsOf(history, ['read']), inProcess);
+  return hasOrder<Registers>({}, step, operationsOf(history, ['read']), precedesInProcess);
 }
 
 describe('properties of sequential', () => {
-  const runs = { numRuns: draws(1000, 33) };
+  const runs = { numRuns: caseCount(1000, 33) };
 
   /** Asserts that the verdict agrees with brute force, and counts which method decided it. */
   function agrees(history: readonly Op[], count: Map<string, number>): void {
@@ -264,8 +264,8 @@ describe('properties of sequential', () => {
       fc.property(histories(some), (history) => agrees(history, count)),
       runs,
     );
-    expect(count.get('invalid by one key')).toBeGreaterThan(draws(50));
-    expect(count.get('valid by linearizability')).toBeGreaterThan(draws(100));
+    expect(count.get('invalid by one key')).toBeGreaterThan(caseCount(50));
+    expect(count.get('valid by linearizability')).toBeGreaterThan(caseCount(100));
   });
 
   test('the verdict is invalid exactly when brute force finds no valid order, ignoring real time', () => {
@@ -273,10 +273,10 @@ describe('properties of sequential', () => {
     fc.assert(
       fc.property(serialHistories, (history) => agrees(history, count)),
       // About one history in 180 is found invalid by the search, so this many runs always give more than five.
-      { numRuns: draws(5000, 166) },
+      { numRuns: caseCount(5000, 166) },
     );
-    expect(count.get('valid by search')).toBeGreaterThan(draws(100));
-    if (draws(5000, 166) === 5000) expect(count.get('invalid by search')).toBeGreaterThan(5);
+    expect(count.get('valid by search')).toBeGreaterThan(caseCount(100));
+    if (caseCount(5000, 166) === 5000) expect(count.get('invalid by search')).toBeGreaterThan(5);
   });
 
   test('the order reported for a valid history is legal', () => {
@@ -294,10 +294,10 @@ describe('properties of sequential', () => {
           formatHistory(history),
         ).toBe(true);
         for (const [at, operation] of inOrder.entries()) {
-          expect(inOrder.slice(at + 1).some((later) => inProcess(later, operation))).toBe(false);
+          expect(inOrder.slice(at + 1).some((later) => precedesInProcess(later, operation))).toBe(false);
         }
       }),
-      { numRuns: draws(500) },
+      { numRuns: caseCount(500) },
     );
   });
 
@@ -316,7 +316,7 @@ describe('properties of sequential', () => {
             ({ id, input, output }) =>
               kept.includes(id) || (input.f !== 'read' && (input.f !== 'cas' || output?.ok !== false)),
           );
-          return hasOrder<Registers>({}, step, left, inProcess);
+          return hasOrder<Registers>({}, step, left, precedesInProcess);
         };
         expect(hasOrderWith(named), formatHistory(history)).toBe(false);
         // Skip the minimality check if the updates alone are contradictory: the reported set is then just one of
@@ -326,7 +326,7 @@ describe('properties of sequential', () => {
           expect(hasOrderWith(named.filter((other) => other !== one)), formatHistory(history)).toBe(true);
         }
       }),
-      { numRuns: draws(500) },
+      { numRuns: caseCount(500) },
     );
   });
 });

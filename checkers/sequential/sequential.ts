@@ -19,7 +19,7 @@ import { checkRecording, type Model } from 'porcupine-ts';
 import { withoutTags } from '../../history/notation.ts';
 import type { Json, Op, ProcessId } from '../../history/op.ts';
 import { timeLeft } from '../limits.ts';
-import { counted } from '../listed.ts';
+import { formatCount } from '../listed.ts';
 import { OperationPairing, type NullReads } from '../linearizable/operations.ts';
 import { MalformedHistoryError } from '../pairing.ts';
 import type { RecordedOperations } from '../linearizable/recorded-operations.ts';
@@ -191,12 +191,12 @@ class SequentialCheck {
   #validResult(by: SequentialDetails['by'], order: readonly number[] | null): CheckResult {
     const details = { ...this.#commonDetails(by), order, blocked: [], conflict: null };
     const { operations, processes } = details;
-    const many = `${counted(operations, 'operation')} of ${processes} ${processes === 1 ? 'process' : 'processes'}`;
+    const many = `${formatCount(operations, 'operation')} of ${processes} ${processes === 1 ? 'process' : 'processes'}`;
     return checkResult('valid', `${many} are sequentially consistent`, details);
   }
 
   #unknownResult(found: SearchResult & { kind: 'undecided' }): CheckResult {
-    const most = `the longest order found has ${counted(found.longest.length, 'operation')}`;
+    const most = `the longest order found has ${formatCount(found.longest.length, 'operation')}`;
     return checkResult('unknown', `no verdict: ${found.why}; ${most}`, {
       ...this.#commonDetails('search'),
       order: operationIds(found.longest),

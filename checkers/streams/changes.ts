@@ -8,7 +8,7 @@ import { formatValue } from '../../history/notation.ts';
 import type { Json, Op } from '../../history/op.ts';
 import type { RuleViolation } from '../breaches.ts';
 import { MalformedOpError } from '../objects/objects.ts';
-import { positionOf, type ChangeEvent } from './items.ts';
+import { parsePosition, type ChangeEvent } from './items.ts';
 
 type Change = Omit<ChangeEvent, 'position'>;
 
@@ -76,7 +76,7 @@ export class Changes {
     this.#unsettledDeletes.get(invocation.key ?? '')?.delete(write);
     // Deleting a missing key changes nothing.
     if (write.outcome === 'fail' || (invocation.f === 'delete' && completion.value == null)) return;
-    const position = positionOf(completion.value);
+    const position = parsePosition(completion.value);
     if (position === undefined) throw new MalformedOpError(completion, 'expected a position, as an integer');
     const other = this.known.get(position);
     if (floor !== undefined && position <= floor.position) {

@@ -14,24 +14,27 @@ export type StreamItem =
   | { readonly ended: true; readonly oldest?: number };
 
 /** Accepts the decimal strings that many servers use for 64-bit numbers. */
-export function positionOf(value: Json | undefined): number | undefined {
+export function parsePosition(value: Json | undefined): number | undefined {
   const number = typeof value === 'string' && /^\d+$/.test(value) ? Number(value) : value;
   return typeof number === 'number' && Number.isSafeInteger(number) ? number : undefined;
 }
 
 /** Returns undefined if `result` is malformed. A single event counts as a batch of one. */
-export function itemsOf(result: Json | undefined): readonly StreamItem[] | undefined {
+export function parseItems(result: Json | undefined): readonly StreamItem[] | undefined {
   if (!isList(result)) return undefined;
-  const items = result.map(itemOf);
+  const items = result.map(parseItem);
   return items.every((item) => item !== undefined) ? items : undefined;
 }
 
-function itemOf(item: Json): StreamItem | undefined {
-  const [progress, oldest] = [positionOf(memberOf(item, 'progress')), positionOf(memberOf(item, 'oldest'))];
+function parseItem(item: Json): StreamItem | undefined {
+  const [progress, oldest] = [
+    parsePosition(memberOf(item, 'progress')),
+    parsePosition(memberOf(item, 'oldest')),
+  ];
   if (progress !== undefined) return { progress };
   if (memberOf(item, 'ended')) return { ended: true, ...(oldest !== undefined && { oldest }) };
   const events = (isList(item) ? item : [item]).map((event) => {
-    const [position, key] = [positionOf(memberOf(event, 'position')), memberOf(event, 'key')];
+    const [position, key] = [parsePosition(memberOf(event, 'position')), memberOf(event, 'key')];
     if (position === undefined || typeof key !== 'string') return undefined;
     return { position, key, value: memberOf(event, 'value') ?? null };
   });

@@ -1,9 +1,9 @@
 import { expect, test } from 'vitest';
 import { historyOf } from '../../harness/explain/testing/explained.ts';
 import type { Json, Op } from '../../history/op.ts';
-import { randomOf } from '../../nemesis/random.ts';
+import { createRandom } from '../../nemesis/random.ts';
 import type { Completion, Invocation } from '../../systems/contract.ts';
-import { draws } from '../../testing/same-draws.ts';
+import { caseCount } from '../../testing/same-draws.ts';
 import { watch } from '../../workloads/watch.ts';
 import type { ChangeEvent } from './items.ts';
 import type { Delivery } from './stream.ts';
@@ -149,7 +149,7 @@ function simulate(
   damage: (batches: Json[]) => Json[],
   { trim = 2, ...options }: { trim?: number; openAhead?: number } = {},
 ): readonly Op[] {
-  const random = randomOf(seed);
+  const random = createRandom(seed);
   const generator = watch.generator({ keys: 3, ops: { ...watch.functions, trim }, ...options }, random);
   const log: ChangeEvent[][] = [];
   const cursors = new Map<string, number>();
@@ -201,7 +201,7 @@ test.for<[string, (batches: Json[]) => Json[], RegExp]>([
   { tags: ['drawn'] },
   ([, damage, expected]) => {
     let checked = 0;
-    for (let seed = 1; seed <= draws(300); seed++) {
+    for (let seed = 1; seed <= caseCount(300); seed++) {
       let polls = 0;
       const ops = simulate(seed, (batches) => (polls++, damage(batches)));
       // In a few runs, compaction ends the streams before they deliver enough for the damage to show.
@@ -209,7 +209,7 @@ test.for<[string, (batches: Json[]) => Json[], RegExp]>([
       checked++;
       expect(verdictOf(ops), `seed ${seed}`).toMatch(expected);
     }
-    expect(checked).toBeGreaterThan(0.8 * draws(300));
+    expect(checked).toBeGreaterThan(0.8 * caseCount(300));
   },
 );
 

@@ -7,13 +7,13 @@
 import { memberOf } from '../../history/json.ts';
 import type { Op } from '../../history/op.ts';
 import { resultForBreaches, type RuleViolation } from '../breaches.ts';
-import { counted } from '../listed.ts';
+import { formatCount } from '../listed.ts';
 import { MalformedOpError } from '../objects/objects.ts';
 import { Pairing } from '../pairing.ts';
 import { FaultLog, wasActive } from '../run/faults.ts';
 import type { Checker, CheckResult } from '../types.ts';
 import { Changes } from './changes.ts';
-import { itemsOf, positionOf, type StreamItem } from './items.ts';
+import { parseItems, parsePosition, type StreamItem } from './items.ts';
 import { Stream, type Delivery, type Store } from './stream.ts';
 
 const WRITE_FUNCTIONS = ['put', 'delete', 'batch'];
@@ -93,18 +93,18 @@ export class Watch implements Checker {
       !faults.some(({ index }) => spans.some(([from, until]) => from < index && index < until))
     )
       return checkResult('unknown', 'no stream was open when a fault began');
-    const changes = counted(this.#changes.known.size, 'change');
+    const changes = formatCount(this.#changes.known.size, 'change');
     const repeats = streams.reduce((sum, stream) => sum + stream.repeats, 0);
     const gaps = streams.reduce((sum, stream) => sum + stream.excusedGaps, 0);
-    const excused = gaps > 0 && `with ${counted(gaps, 'gap')} after a poll of unknown outcome`;
+    const excused = gaps > 0 && `with ${formatCount(gaps, 'gap')} after a poll of unknown outcome`;
     const how = {
       'exactly-once': `in order and ${excused || 'without gaps'}`,
-      'at-least-once': `${excused || 'without gaps'} and with ${counted(repeats, 'repeat')}`,
+      'at-least-once': `${excused || 'without gaps'} and with ${formatCount(repeats, 'repeat')}`,
       latest: `in order and ${excused || 'with the last change of each key'}`,
     }[this.#delivery];
     return checkResult(
       'valid',
-      `${counted(streams.length, 'stream')} delivered ${counted(events, 'event')} of ${changes}, ${how}`,
+      `${formatCount(streams.length, 'stream')} delivered ${formatCount(events, 'event')} of ${changes}, ${how}`,
     );
   }
 
@@ -114,7 +114,7 @@ export class Watch implements Checker {
       throw new MalformedOpError(invocation, `expected ${WATCH_FUNCTIONS.join(', ')}`);
     if (WRITE_FUNCTIONS.includes(f)) this.#changes.invoked(invocation);
     else if (f === 'trim')
-      this.#trimPositions.set(index, positionOf(value) ?? throwMalformed(invocation, 'a position'));
+      this.#trimPositions.set(index, parsePosition(value) ?? throwMalformed(invocation, 'a position'));
   }
 
   #onCompletion(invocation: Op, completion: Op): void {
@@ -126,11 +126,11 @@ export class Watch implements Checker {
     else if (completion.type === 'fail') this.#trimPositions.delete(index);
     else if (f === 'close') this.#streamOperations.push({ ...step, f });
     else if (f === 'open' && isOk) {
-      const from = positionOf(memberOf(value, 'from')) ?? throwMalformed(invocation, '{ from: position }');
+      const from = parsePosition(memberOf(value, 'from')) ?? throwMalformed(invocation, '{ from: position }');
       this.#streamOperations.push({ ...step, f, from });
     } else if (f === 'poll') {
       const expected = 'a list of events, lists of events, { progress } or { ended }';
-      const items = isOk ? (itemsOf(completion.value) ?? throwMalformed(completion, expected)) : undefined;
+      const items = isOk ? (parseItems(completion.value) ?? throwMalformed(completion, expected)) : undefined;
       this.#streamOperations.push({ ...step, f, items });
     }
   }

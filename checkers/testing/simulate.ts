@@ -77,7 +77,7 @@ export function simulate<S>(
 }
 
 /** An arbitrary for calls of these functions, with generated values, and a schedule. */
-export function drawnCalls(
+export function arbitraryCalls(
   functions: { readonly [f: string]: fc.Arbitrary<Json | undefined> },
   most: number,
   keys: readonly (string | undefined)[] = [undefined],

@@ -11,8 +11,8 @@ export type StepFunction<S> = (state: S, input: Input, output: Output | undefine
 /** Returns whether `a` must come before `b`. */
 export type OrderRelation = (a: KnownOperation, b: KnownOperation) => boolean;
 
-export const inRealTime: OrderRelation = (a, b) => a.return < b.call;
-export const inProcess: OrderRelation = (a, b) => a.process === b.process && a.call < b.call;
+export const precedesInRealTime: OrderRelation = (a, b) => a.return < b.call;
+export const precedesInProcess: OrderRelation = (a, b) => a.process === b.process && a.call < b.call;
 
 export function hasOrder<S>(
   init: S,
@@ -43,7 +43,10 @@ export function operationsOf(history: readonly Op[], reads: readonly string[]): 
 }
 
 /** Converts an `ApplyOperation` function to a model's step function. */
-export function stepOf<S>(apply: ApplyOperation<S>, same: (a: Json, b: Json) => boolean): StepFunction<S> {
+export function toStepFunction<S>(
+  apply: ApplyOperation<S>,
+  same: (a: Json, b: Json) => boolean,
+): StepFunction<S> {
   return (state, { f, value }, output) => {
     const [after, answer] = apply(state, f, value);
     if (answer === undefined || output === undefined) return after;

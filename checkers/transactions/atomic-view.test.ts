@@ -1,8 +1,8 @@
 /** Compares monotonic atomic view with its definition, by trying every commit order. */
 import { expect, test } from 'vitest';
 import type { Json, Op } from '../../history/op.ts';
-import { randomOf } from '../../nemesis/random.ts';
-import { draws } from '../../testing/same-draws.ts';
+import { createRandom } from '../../nemesis/random.ts';
+import { caseCount } from '../../testing/same-draws.ts';
 import { Transactions } from './transactions.ts';
 
 type Step = readonly [f: string, key: string, value: Json];
@@ -20,7 +20,7 @@ function resultOf(write: Write, key: string, visible: readonly Transaction[], ow
 
 /** Each read sees a random prefix of the earlier transactions, or sometimes of others, or misses its own writes. */
 function randomHistory(seed: number, write: Write): readonly Transaction[] {
-  const { int } = randomOf(seed);
+  const { int } = createRandom(seed);
   let values = 0;
   const asked = Array.from({ length: 3 + int(3) }, (): Transaction =>
     Array.from({ length: 2 + int(3) }, () => {
@@ -88,7 +88,7 @@ test.for<Write>(['append', 'w'])(
   { tags: ['drawn'] },
   (write) => {
     const summaries: string[] = [];
-    for (let seed = 1; seed <= draws(5000, 166); seed++) {
+    for (let seed = 1; seed <= caseCount(5000, 166); seed++) {
       const transactions = randomHistory(seed, write);
       const { verdict, summary } = check(transactions);
       const expected = hasValidOrder(write, transactions) ? 'valid' : 'invalid';

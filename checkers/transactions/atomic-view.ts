@@ -30,10 +30,10 @@ export function atomicViewOf(cast: ProofLabels): Proof | 'holds' | 'undecided' {
       misread: unseen[0]!,
       more: new Set(unseen.map(({ reader }) => reader)).size - 1,
     };
-  return violationIn(cast, graph, later) ?? (hasAmbiguous ? 'undecided' : 'holds');
+  return findViolation(cast, graph, later) ?? (hasAmbiguous ? 'undecided' : 'holds');
 }
 
-function violationIn(cast: ProofLabels, graph: Graph, later: readonly LaterRead[]): Proof | undefined {
+function findViolation(cast: ProofLabels, graph: Graph, later: readonly LaterRead[]): Proof | undefined {
   const { writers, isOfRegisters } = cast.recording;
   const isOlder = ({ returned, key, element, other }: LaterRead): boolean => {
     if (!isOfRegisters) return !returned.includes(element);
@@ -92,7 +92,7 @@ function laterReads(cast: ProofLabels, graph: Graph): ClassifiedReads {
       const { key } = access;
       const own = written.get(key) ?? [];
       if (!access.isRead) {
-        written.set(key, [...(isOfRegisters ? [] : own), recording.canonical(access.element)]);
+        written.set(key, [...(isOfRegisters ? [] : own), recording.canonicalElement(access.element)]);
         continue;
       }
       const returned = access.elements;

@@ -56,8 +56,10 @@ export function cycleCensus(
 
 /** Yields cycles that start with an anti-dependency. Prefers a cycle without a second one, which is more severe. */
 function* shortCycles({ graph }: Dependencies): Generator<readonly number[]> {
-  const { of, cyclic } = stronglyConnectedComponents(graph, { kinds: DEPENDENCY_EDGES | READ_WRITE });
-  const rows = graph.rows();
+  const { componentByState, cyclic } = stronglyConnectedComponents(graph, {
+    kinds: DEPENDENCY_EDGES | READ_WRITE,
+  });
+  const rows = graph.edgeOffsets();
   let work = 0;
   const pathBetween = (start: number, goal: number, kinds: number): readonly number[] | undefined => {
     const reached = new Map<number, readonly [from: number, edge: number] | undefined>([[start, undefined]]);
@@ -70,7 +72,11 @@ function* shortCycles({ graph }: Dependencies): Generator<readonly number[]> {
       }
       for (let edge = rows[node]!; edge < rows[node + 1]! && ++work < limit; edge++) {
         const target = graph.to(edge);
-        if ((graph.kind(edge) & kinds) !== 0 && of[target] === of[goal] && !reached.has(target))
+        if (
+          (graph.kind(edge) & kinds) !== 0 &&
+          componentByState[target] === componentByState[goal] &&
+          !reached.has(target)
+        )
           reached.set(target, [node, edge]);
       }
     }
@@ -80,7 +86,7 @@ function* shortCycles({ graph }: Dependencies): Generator<readonly number[]> {
     for (let edge = rows[reader]!; edge < rows[reader + 1]!; edge++) {
       if (work > TOTAL_WORK) return;
       const writer = graph.to(edge);
-      if (graph.kind(edge) !== READ_WRITE || of[writer] !== of[reader]) continue;
+      if (graph.kind(edge) !== READ_WRITE || componentByState[writer] !== componentByState[reader]) continue;
       const back =
         pathBetween(writer, reader, DEPENDENCY_EDGES) ??
         pathBetween(writer, reader, DEPENDENCY_EDGES | READ_WRITE);

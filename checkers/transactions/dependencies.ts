@@ -6,9 +6,9 @@ import {
   addWriteOrderEdges,
   addAntiDependencies,
   addRealTimeEdges,
-  edgesOf,
+  estimateEdgeCount,
   type VersionOrder,
-  type OutsideRead,
+  type ExternalRead,
 } from './edges.ts';
 import { Graph, WRITE_READ } from './graph.ts';
 import type { ReadAnomaly } from './read-anomaly.ts';
@@ -18,12 +18,12 @@ export interface Dependencies {
   /** Excludes session edges, which are added on demand. */
   readonly graph: Graph;
   readonly misreads: readonly ReadAnomaly[];
-  readonly lines: readonly VersionOrder[];
-  readonly outside: readonly OutsideRead[];
+  readonly versionOrders: readonly VersionOrder[];
+  readonly externalReads: readonly ExternalRead[];
   /** By element: its position in its key's append order, or -1. */
-  readonly places: Int32Array;
+  readonly appendPositions: Int32Array;
   /** By transaction: 1 if it is known to have taken effect. */
-  readonly live: Uint8Array;
+  readonly tookEffect: Uint8Array;
 }
 
 export function dependenciesOf(recording: Recording): Dependencies {
@@ -32,12 +32,19 @@ export function dependenciesOf(recording: Recording): Dependencies {
   const lines = versionOrdersOf(recording, live, misreads);
   const places = new Int32Array(recording.values.length).fill(-1);
   for (const { elements } of lines) elements.forEach((element, place) => (places[element] = place));
-  const graph = new Graph(recording.length, edgesOf(recording));
+  const graph = new Graph(recording.length, estimateEdgeCount(recording));
   const { externalReads: outside } = new ReadAnalyzer(recording, lines, places, live, graph, misreads);
   addWriteOrderEdges(recording, lines, graph);
   addAntiDependencies(recording, lines, outside, graph, misreads);
   addRealTimeEdges(recording, live, graph);
-  return { graph, misreads, lines, outside, places, live };
+  return {
+    graph,
+    misreads,
+    versionOrders: lines,
+    externalReads: outside,
+    appendPositions: places,
+    tookEffect: live,
+  };
 }
 
 /** Marks committed transactions, and those of unknown outcome with an append that a committed read returned. */
@@ -51,7 +58,7 @@ function effectiveTransactions(recording: Recording): Uint8Array {
       if (writer >= 0 && outcomes.at(writer) === UNKNOWN) live[writer] = 1;
     }
   };
-  for (const { spine } of keys) see(spine);
+  for (const { longestElements } of keys) see(longestElements);
   for (const elements of odd) see(elements);
   return live;
 }
@@ -60,8 +67,10 @@ function versionOrdersOf(recording: Recording, live: Uint8Array, misreads: ReadA
   const { keys, writers, outcomes, elementKeys } = recording;
   const hasFailed = (element: number): boolean =>
     writers.at(element) >= 0 && outcomes.at(writers.at(element)) === FAILED;
-  const lines = keys.map(({ spine }) => ({
-    elements: spine.some(hasFailed) ? spine.filter((element) => !hasFailed(element)) : spine,
+  const lines = keys.map(({ longestElements }) => ({
+    elements: longestElements.some(hasFailed)
+      ? longestElements.filter((element) => !hasFailed(element))
+      : longestElements,
     unread: [] as number[],
   }));
   // Once the elements of failed transactions are removed, another read may extend the key's longest read. That read
@@ -98,7 +107,7 @@ const MAX_PAIRWISE_STEPS = 8;
 
 /** Examines the reads of committed transactions: adds write-read edges and records impossible reads. */
 class ReadAnalyzer {
-  readonly externalReads: OutsideRead[] = [];
+  readonly externalReads: ExternalRead[] = [];
   readonly #recording: Recording;
   readonly #versionOrders: readonly VersionOrder[];
   readonly #graph: Graph;
@@ -166,7 +175,10 @@ class ReadAnalyzer {
     for (let step = firsts.at(one); stepKeys.at(step) >= 0; step++) {
       const key = stepKeys.at(step);
       const value = stepValues.at(step);
-      if (value < 0 && (reads.at(-1 - value) < 0 || this.#versionOrders[key]!.elements !== keys[key]!.spine))
+      if (
+        value < 0 &&
+        (reads.at(-1 - value) < 0 || this.#versionOrders[key]!.elements !== keys[key]!.longestElements)
+      )
         return false;
     }
     return !this.#mayRevisitKey(one);
@@ -219,7 +231,7 @@ class ReadAnalyzer {
   #elementsRead(key: number, read: number): readonly number[] {
     const { reads, irregularLists: odd, keys } = this.#recording;
     const length = reads.at(read);
-    return length < 0 ? odd[-1 - length]! : keys[key]!.spine.slice(0, length);
+    return length < 0 ? odd[-1 - length]! : keys[key]!.longestElements.slice(0, length);
   }
 
   /** Counts the list's non-failed elements. Returns undefined if they are not a prefix of the append order. */

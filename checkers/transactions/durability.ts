@@ -10,8 +10,8 @@
 import { isList } from '../../history/json.ts';
 import { formatValue } from '../../history/notation.ts';
 import type { Json, Op } from '../../history/op.ts';
-import { identity } from '../identity.ts';
-import { counted, listed, type TruncatedList } from '../listed.ts';
+import { identityKey } from '../identity.ts';
+import { formatCount, toTruncatedList, type TruncatedList } from '../listed.ts';
 import { Pairing } from '../pairing.ts';
 import type { Checker, CheckResult } from '../types.ts';
 import { keyOf, type RawStep } from './steps.ts';
@@ -84,11 +84,15 @@ export class Durability implements Checker {
     for (const append of this.#appends) {
       const reads = this.#finalReadsByKey.get(append.key);
       if (reads === undefined) unread++;
-      else if (!reads.present.has(identity(append.element)))
+      else if (!reads.present.has(identityKey(append.element)))
         lost.push({ ...append, read: reads.last, reads: reads.count });
     }
     const acknowledged = this.#appends.length;
-    const details: DurabilityDetails = { acknowledged, unread, lost: listed(lost, (append) => append) };
+    const details: DurabilityDetails = {
+      acknowledged,
+      unread,
+      lost: toTruncatedList(lost, (append) => append),
+    };
     const result = (verdict: CheckResult['verdict'], summary: string): CheckResult => ({
       checker: 'durability',
       verdict,
@@ -102,7 +106,7 @@ export class Durability implements Checker {
       const example = `${formatValue(first.element)} in ${first.key} (op ${first.op})`;
       return result(
         'invalid',
-        `${lost.length} of ${counted(acknowledged, 'acknowledged append')} lost, first ${example}`,
+        `${lost.length} of ${formatCount(acknowledged, 'acknowledged append')} lost, first ${example}`,
       );
     }
     if (acknowledged === 0)
@@ -111,7 +115,7 @@ export class Durability implements Checker {
     const rest = unread === 0 ? '' : `; ${unread} more went to keys without a final read`;
     return result(
       'valid',
-      `${counted(acknowledged - unread, 'acknowledged append')} found in the final reads${rest}`,
+      `${formatCount(acknowledged - unread, 'acknowledged append')} found in the final reads${rest}`,
     );
   }
 
@@ -127,6 +131,6 @@ export class Durability implements Checker {
     reads.last = Math.max(reads.last, began);
     reads.count++;
     const list = step[2];
-    for (const element of isList(list) ? list : []) reads.present.add(identity(element));
+    for (const element of isList(list) ? list : []) reads.present.add(identityKey(element));
   }
 }

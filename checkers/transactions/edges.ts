@@ -4,7 +4,7 @@ import type { ReadAnomaly } from './read-anomaly.ts';
 import { OK, type Recording } from './recording.ts';
 
 /** An external read: the transaction saw the first `length` elements of the key's append order. */
-export interface OutsideRead {
+export interface ExternalRead {
   readonly reader: number;
   readonly key: number;
   readonly length: number;
@@ -18,7 +18,7 @@ export interface VersionOrder {
 }
 
 /** Estimates an upper bound on the edge count: two per step, plus three real-time edges per transaction. */
-export function edgesOf({ stepKeys, length }: Recording): number {
+export function estimateEdgeCount({ stepKeys, length }: Recording): number {
   return 2 * stepKeys.length + 3 * length;
 }
 
@@ -46,7 +46,7 @@ export function addWriteOrderEdges(
 export function addAntiDependencies(
   recording: Recording,
   lines: readonly VersionOrder[],
-  outside: readonly OutsideRead[],
+  outside: readonly ExternalRead[],
   graph: Graph,
   misreads: ReadAnomaly[],
 ): void {
@@ -101,7 +101,7 @@ interface EdgeEndpoints {
   from(transaction: number): number;
   to(transaction: number): number;
 }
-const IDENTITY_ENDS: EdgeEndpoints = { from: (one) => one, to: (one) => one };
+const IDENTITY_ENDPOINTS: EdgeEndpoints = { from: (one) => one, to: (one) => one };
 
 /**
  * Adds real-time order to the graph as a chain of auxiliary nodes, one for each transaction start that follows a new
@@ -111,7 +111,7 @@ export function addRealTimeEdges(
   { begins, ends, finished, length }: Recording,
   live: Uint8Array,
   graph: Graph,
-  { from, to }: EdgeEndpoints = IDENTITY_ENDS,
+  { from, to }: EdgeEndpoints = IDENTITY_ENDPOINTS,
 ): void {
   let moment = -1;
   let next = 0;
@@ -136,7 +136,7 @@ export function addSessions(
   { outcomes, processes, length }: Recording,
   live: Uint8Array,
   graph: Graph,
-  { from, to }: EdgeEndpoints = IDENTITY_ENDS,
+  { from, to }: EdgeEndpoints = IDENTITY_ENDPOINTS,
 ): void {
   const sessions = new Map<number, number>();
   for (let one = 0; one < length; one++) {

@@ -62,7 +62,7 @@ export class Graph {
   }
 
   /** Returns the adjacency position of each node's first edge, followed by the end position. */
-  rows(): Int32Array {
+  edgeOffsets(): Int32Array {
     if (this.#firstEdgeOffsets !== undefined) return this.#firstEdgeOffsets;
     const first = new Int32Array(this.nodes + 1);
     const edges = this.#sources.length;
@@ -88,7 +88,7 @@ export class Graph {
   }
 
   #edgesBySource(): Int32Array {
-    const next = this.rows().slice();
+    const next = this.edgeOffsets().slice();
     const order = new Int32Array(this.#sources.length);
     for (let edge = 0; edge < order.length; edge++) order[next[this.#sources.at(edge)]!++] = edge;
     return order;
@@ -120,35 +120,40 @@ export function sourceOf(rows: Int32Array, place: number): number {
 }
 
 /**
- * The edges that a path may use. With `apart`, two READ_WRITE edges may not be adjacent: each node has an odd state,
- * reached by READ_WRITE, and an even state, and READ_WRITE edges leave only the even state. Snapshot isolation forbids
- * cycles of such paths.
+ * The edges that a path may use. With `separatesAntiDependencies`, two READ_WRITE edges may not be adjacent: each node
+ * has an odd state, reached by READ_WRITE, and an even state, and READ_WRITE edges leave only the even state. Snapshot
+ * isolation forbids cycles of such paths.
  */
 export interface PathRule {
   readonly kinds: number;
-  readonly apart?: boolean;
+  readonly separatesAntiDependencies?: boolean;
 }
 
 /** Returns the state that the edge leads to from `state`, or -1 if the rule forbids the edge. */
-export function followEdge(graph: Graph, { kinds, apart }: PathRule, state: number, place: number): number {
+export function followEdge(
+  graph: Graph,
+  { kinds, separatesAntiDependencies }: PathRule,
+  state: number,
+  place: number,
+): number {
   const kind = graph.kind(place);
   if ((kind & kinds) === 0) return -1;
-  if (apart !== true) return graph.to(place);
+  if (separatesAntiDependencies !== true) return graph.to(place);
   if (kind === READ_WRITE) return state & 1 ? -1 : 2 * graph.to(place) + 1;
   return 2 * graph.to(place) + (kind === GATE_EDGE ? 1 : 0);
 }
 
 export interface StronglyConnected {
   /** By state: its component. Components are numbered in reverse topological order. */
-  readonly of: Int32Array;
+  readonly componentByState: Int32Array;
   /** The states of each component with more than one state, smallest component first. */
   readonly cyclic: readonly (readonly number[])[];
 }
 
 /** Tarjan's strongly connected components algorithm, with an explicit stack. */
 export function stronglyConnectedComponents(graph: Graph, rule: PathRule): StronglyConnected {
-  const first = graph.rows();
-  const scale = rule.apart === true ? 2 : 1;
+  const first = graph.edgeOffsets();
+  const scale = rule.separatesAntiDependencies === true ? 2 : 1;
   const states = graph.nodes * scale;
   const of = new Int32Array(states).fill(-1);
   const index = new Int32Array(states);
@@ -194,7 +199,7 @@ export function stronglyConnectedComponents(graph: Graph, rule: PathRule): Stron
     }
   }
   cyclic.sort((a, b) => a.length - b.length);
-  return { of, cyclic };
+  return { componentByState: of, cyclic };
 }
 
 /** The approximate number of start nodes tried when searching for a short cycle. */
@@ -207,20 +212,20 @@ const CYCLE_START_NODES = 64;
 export function shortCycle(
   graph: Graph,
   rule: PathRule,
-  { of, cyclic }: StronglyConnected,
+  { componentByState, cyclic }: StronglyConnected,
   transactions: number,
   keyOf: (place: number) => number = () => -1,
 ): readonly number[] {
-  const scale = rule.apart === true ? 2 : 1;
-  const first = graph.rows();
+  const scale = rule.separatesAntiDependencies === true ? 2 : 1;
+  const first = graph.edgeOffsets();
   const states = cyclic[0]!;
-  const component = of[states[0]!]!;
+  const component = componentByState[states[0]!]!;
   const starts = states.filter((state) => Math.floor(state / scale) < transactions);
   const step = Math.max(1, Math.floor(starts.length / CYCLE_START_NODES));
   // By state: the start of the last search that reached it, its predecessor, and the edge used.
-  const reachedFrom = new Int32Array(of.length).fill(-1);
-  const before = new Int32Array(of.length);
-  const by = new Int32Array(of.length);
+  const reachedFrom = new Int32Array(componentByState.length).fill(-1);
+  const before = new Int32Array(componentByState.length);
+  const by = new Int32Array(componentByState.length);
   let best: readonly number[] = [];
   let least = Infinity;
   for (let at = 0; at < starts.length; at += step) {
@@ -248,7 +253,7 @@ export function shortCycle(
       const node = scale === 2 ? state >> 1 : state;
       for (let place = first[node]!; place < first[node + 1]!; place++) {
         const target = followEdge(graph, rule, state, place);
-        if (target < 0 || of[target] !== component || reachedFrom[target] === start) continue;
+        if (target < 0 || componentByState[target] !== component || reachedFrom[target] === start) continue;
         if (after >= 0 && node < transactions && !isSameStep(after, place)) continue;
         reachedFrom[target] = start;
         before[target] = state;

@@ -1,7 +1,7 @@
 /** Suggests `--init` for a history whose reads show values that no transaction wrote. */
 import { isList } from '../../history/json.ts';
 import type { Json } from '../../history/op.ts';
-import { counted } from '../listed.ts';
+import { formatCount } from '../listed.ts';
 import { isPerKey } from './initial-values.ts';
 import type { Recording } from './recording.ts';
 import { shellWord } from '../../history/shell-word.ts';
@@ -21,7 +21,7 @@ export function initialValueHint(recording: Recording): string | undefined {
     isUniform ? first : Object.fromEntries(needed.map(([key, value]) => [recording.keys[key]!.name, value])),
   );
   if (text.length > MAX_OPTION_LENGTH)
-    return `If ${counted(needed.length, 'key')} had values before the first transaction, pass them as --init '{"KEY": VALUE, …}'.`;
+    return `If ${formatCount(needed.length, 'key')} had values before the first transaction, pass them as --init '{"KEY": VALUE, …}'.`;
   return `If ${isUniform ? 'every key had that value' : 'these keys had values'} before the first transaction, pass --init ${shellWord(text)}.`;
 }
 
@@ -50,8 +50,8 @@ function unwrittenPrefixes(recording: Recording): ReadonlyMap<number, Json> | un
       if (stepValues.at(step) >= 0) continue;
       const key = stepKeys.at(step);
       if (!prefixes.has(key)) {
-        const unwritten = keys[key]!.spine.filter((element) => writers.at(element) < 0);
-        if (unwritten.some((element, at) => keys[key]!.spine[at] !== element)) return undefined;
+        const unwritten = keys[key]!.longestElements.filter((element) => writers.at(element) < 0);
+        if (unwritten.some((element, at) => keys[key]!.longestElements[at] !== element)) return undefined;
         prefixes.set(key, unwritten.length === 0 ? null : unwritten.map((element) => values[element]!));
       }
       const prefix = prefixes.get(key)!;

@@ -112,11 +112,11 @@ export const LEVEL_RULED_OUT: { readonly [name in ReadAnomaly['name']]: Level } 
 const CYCLE_RULES: { readonly [level in Level]?: PathRule } = {
   'read-uncommitted': { kinds: WRITE_WRITE },
   'read-committed': { kinds: DEPENDENCY_EDGES },
-  'snapshot-isolation': { kinds: ALL_EDGES, apart: true },
+  'snapshot-isolation': { kinds: ALL_EDGES, separatesAntiDependencies: true },
   serializable: { kinds: ALL_EDGES },
-  'session-snapshot-isolation': { kinds: ALL_EDGES | SESSION_EDGE, apart: true },
+  'session-snapshot-isolation': { kinds: ALL_EDGES | SESSION_EDGE, separatesAntiDependencies: true },
   'session-serializable': { kinds: ALL_EDGES | SESSION_EDGE },
-  'strong-snapshot-isolation': { kinds: ALL_EDGES | TIME_EDGE, apart: true },
+  'strong-snapshot-isolation': { kinds: ALL_EDGES | TIME_EDGE, separatesAntiDependencies: true },
   'strict-serializable': { kinds: ALL_EDGES | TIME_EDGE },
 };
 
@@ -141,7 +141,7 @@ export function judgeLists(recording: Recording): JudgedTransactions {
  * `likely` is the level that the history probably satisfies. It is checked first, because it implies the weaker levels.
  */
 function judge(recording: Recording, dependencies: Dependencies, likely: Level): JudgedTransactions {
-  const { misreads, lines } = dependencies;
+  const { misreads, versionOrders } = dependencies;
   let sessions: Dependencies | undefined;
   /**
    * Returns the dependency graph with the given edge kinds. Adds the session edges on first use, because most levels do
@@ -162,9 +162,9 @@ function judge(recording: Recording, dependencies: Dependencies, likely: Level):
   };
   const holds = (level: Level): boolean => !broken.has(level) && !undecided.has(level);
 
-  const isOpen = lines.some(({ unread }) => unread.length > 1);
+  const isOpen = versionOrders.some(({ unread }) => unread.length > 1);
   const rule = CYCLE_RULES[likely]!;
-  const isLikely = misreads.length === 0 && !(isOpen && rule.apart === true);
+  const isLikely = misreads.length === 0 && !(isOpen && rule.separatesAntiDependencies === true);
   const held =
     isLikely && stronglyConnectedComponents(forKinds(rule.kinds).graph, rule).cyclic.length === 0
       ? likely
@@ -180,7 +180,11 @@ function judge(recording: Recording, dependencies: Dependencies, likely: Level):
     const found = stronglyConnectedComponents(of.graph, rule);
     if (found.cyclic.length > 0) {
       breaks(level, circleIn(of, rule, found, found.cyclic.length - 1));
-    } else if (rule.apart === true && isOpen && !hasSchedule(of.graph, rule, ranksOf(recording), lines)) {
+    } else if (
+      rule.separatesAntiDependencies === true &&
+      isOpen &&
+      !hasSchedule(of.graph, rule, ranksOf(recording), versionOrders)
+    ) {
       undecided.add(level);
     }
   }
@@ -212,7 +216,7 @@ function judge(recording: Recording, dependencies: Dependencies, likely: Level):
 
 function withSessions(recording: Recording, dependencies: Dependencies): Dependencies {
   const graph = dependencies.graph.copy();
-  addSessions(recording, dependencies.live, graph);
+  addSessions(recording, dependencies.tookEffect, graph);
   return { ...dependencies, graph };
 }
 
@@ -236,10 +240,10 @@ function ranksOf({ ends, length }: Recording): Int32Array {
  */
 function hasNoMissedAppend(recording: Recording, dependencies: Dependencies, kinds: number): boolean {
   const graph = dependencies.graph.copy();
-  const { of } = stronglyConnectedComponents(graph, { kinds });
-  for (const { unread } of dependencies.lines) {
+  const { componentByState } = stronglyConnectedComponents(graph, { kinds });
+  for (const { unread } of dependencies.versionOrders) {
     // Components are numbered in reverse topological order.
-    const order = [...unread].sort((a, b) => of[b]! - of[a]!);
+    const order = [...unread].sort((a, b) => componentByState[b]! - componentByState[a]!);
     for (let at = 1; at < order.length; at++) graph.add(order[at - 1]!, order[at]!, WRITE_WRITE);
   }
   if (stronglyConnectedComponents(graph, { kinds }).cyclic.length > 0) return false;
@@ -249,24 +253,24 @@ function hasNoMissedAppend(recording: Recording, dependencies: Dependencies, kin
 /** Finds a transaction that sees one append of another transaction and misses a second. */
 function fracturedRead(
   recording: Recording,
-  { lines, outside, places }: Dependencies,
+  { versionOrders, externalReads, appendPositions }: Dependencies,
 ): ReadAnomaly | undefined {
   const { writers, firstSteps: firsts, stepKeys, stepValues } = recording;
-  for (let from = 0, to = 0; from < outside.length; from = to) {
-    const { reader } = outside[from]!;
+  for (let from = 0, to = 0; from < externalReads.length; from = to) {
+    const { reader } = externalReads[from]!;
     const lengths = new Map<number, number>();
-    for (to = from; to < outside.length && outside[to]!.reader === reader; to++) {
-      lengths.set(outside[to]!.key, outside[to]!.length);
+    for (to = from; to < externalReads.length && externalReads[to]!.reader === reader; to++) {
+      lengths.set(externalReads[to]!.key, externalReads[to]!.length);
     }
     for (const [key, length] of lengths) {
       if (length <= 0) continue;
-      const other = writers.at(lines[key]!.elements[length - 1]!);
+      const other = writers.at(versionOrders[key]!.elements[length - 1]!);
       if (other < 0 || other === reader) continue;
       for (let step = firsts.at(other); stepKeys.at(step) >= 0; step++) {
         const element = stepValues.at(step);
         const seen = lengths.get(stepKeys.at(step));
         if (element < 0 || seen === undefined) continue;
-        if (places[element]! >= 0 && places[element]! < seen) continue;
+        if (appendPositions[element]! >= 0 && appendPositions[element]! < seen) continue;
         return { name: 'fractured read', reader, key: stepKeys.at(step), element, other };
       }
     }

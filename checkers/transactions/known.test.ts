@@ -14,7 +14,7 @@ test(
 test.each(['lists', 'registers'] as const)(
   '%s: the online check finds the violations of a store with weaker isolation',
   (on) => {
-    const ops = simulate({ transactions: 5000, on, isolation: 'read-committed', hot: 5 });
+    const ops = simulate({ transactions: 5000, objectType: on, isolation: 'read-committed', activeKeys: 5 });
     const checker = new OnlineTransactions('read-atomic');
     const at = ops.findIndex((op) => checker.push(op) !== undefined);
     expect(at).toBeGreaterThan(0);
@@ -27,7 +27,12 @@ test.each(['lists', 'registers'] as const)(
   { tags: ['deep'] },
   (on) => {
     const checker = new OnlineTransactions('serializable');
-    for (const op of simulate({ transactions: 5000, on, isolation: 'serializable', hot: 5 })) {
+    for (const op of simulate({
+      transactions: 5000,
+      objectType: on,
+      isolation: 'serializable',
+      activeKeys: 5,
+    })) {
       expect(checker.push(op)).toBeUndefined();
     }
   },

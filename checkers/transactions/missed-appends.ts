@@ -4,7 +4,7 @@
  * reaches its own reader is a violation.
  */
 import type { Dependencies } from './dependencies.ts';
-import type { OutsideRead } from './edges.ts';
+import type { ExternalRead } from './edges.ts';
 import { stronglyConnectedComponents, GATE_EDGE, type Graph, READ_WRITE, WRITE_WRITE } from './graph.ts';
 import type { Recording } from './recording.ts';
 
@@ -25,15 +25,15 @@ export function findMissedAppend(
   dependencies: Dependencies,
   kinds: number,
 ): MissedAppend | undefined {
-  const { graph, outside } = dependencies;
+  const { graph, externalReads } = dependencies;
   // A missed append is a READ_WRITE edge that closes a cycle, so only cyclic components matter.
-  const { of, cyclic } = stronglyConnectedComponents(graph, {
+  const { componentByState, cyclic } = stronglyConnectedComponents(graph, {
     kinds: kinds | WRITE_WRITE | READ_WRITE | GATE_EDGE,
   });
   if (cyclic.length === 0) return undefined;
-  const order = stronglyConnectedComponents(graph, { kinds }).of;
-  const readsOf = new Map<number, OutsideRead[]>();
-  for (const read of outside) {
+  const order = stronglyConnectedComponents(graph, { kinds }).componentByState;
+  const readsOf = new Map<number, ExternalRead[]>();
+  for (const read of externalReads) {
     const reads = readsOf.get(read.reader);
     if (reads === undefined) readsOf.set(read.reader, [read]);
     else reads.push(read);
@@ -41,7 +41,7 @@ export function findMissedAppend(
   const bits = new Int32Array(graph.nodes);
   for (const component of cyclic) {
     const nodes = component.filter((node) => node < recording.length).sort((a, b) => order[b]! - order[a]!);
-    const inside = of[component[0]!]!;
+    const inside = componentByState[component[0]!]!;
     const readers = nodes.filter((node) => readsOf.has(node));
     for (let from = 0; from < readers.length; from += BATCH_SIZE) {
       const batch = readers.slice(from, from + BATCH_SIZE);
@@ -51,7 +51,7 @@ export function findMissedAppend(
           for (const [writer] of missedWriters(recording, dependencies, read)) bits[writer]! |= 1 << bit;
         }
       }
-      propagateBits(graph, kinds, nodes, of, inside, bits);
+      propagateBits(graph, kinds, nodes, componentByState, inside, bits);
       const found = batch.find((reader, bit) => (bits[reader]! & (1 << bit)) !== 0);
       if (found !== undefined)
         return shortestPathToReader(recording, dependencies, kinds, readsOf.get(found)!);
@@ -69,7 +69,7 @@ function propagateBits(
   inside: number,
   bits: Int32Array,
 ): void {
-  const first = graph.rows();
+  const first = graph.edgeOffsets();
   for (const node of nodes) {
     const mine = bits[node]!;
     if (mine === 0) continue;
@@ -84,10 +84,10 @@ function propagateBits(
 /** Yields the other writers of appends that the read misses, each with the element (-1 for an unread append). */
 function* missedWriters(
   { writers }: Recording,
-  { lines }: Dependencies,
-  { reader, key, length }: OutsideRead,
+  { versionOrders }: Dependencies,
+  { reader, key, length }: ExternalRead,
 ): Generator<readonly [writer: number, element: number]> {
-  const { elements, unread } = lines[key]!;
+  const { elements, unread } = versionOrders[key]!;
   for (let place = Math.max(0, length); place < elements.length; place++) {
     const writer = writers.at(elements[place]!);
     if (writer >= 0 && writer !== reader) yield [writer, elements[place]!];
@@ -100,11 +100,11 @@ function shortestPathToReader(
   recording: Recording,
   dependencies: Dependencies,
   kinds: number,
-  reads: readonly OutsideRead[],
+  reads: readonly ExternalRead[],
 ): MissedAppend {
   const { graph } = dependencies;
   const { reader } = reads[0]!;
-  const first = graph.rows();
+  const first = graph.edgeOffsets();
   const by = new Map<
     number,
     { readonly from: number; readonly place: number; readonly origin: AppendOrigin }

@@ -14,7 +14,7 @@ const MAX_READS = 20_000_000;
 /** `isOutside` marks a row that a select returned although the row does not match. */
 export type Row = readonly [group: string, row: number, isOutside?: true];
 
-export function rowNamed(key: string): Row {
+export function parseRowKey(key: string): Row {
   return JSON.parse(key) as Row;
 }
 

@@ -6,7 +6,7 @@
 import { isList } from '../../history/json.ts';
 import { formatValue } from '../../history/notation.ts';
 import type { Json } from '../../history/op.ts';
-import { identity } from '../identity.ts';
+import { identityKey } from '../identity.ts';
 import { initialValueOf } from './initial-values.ts';
 import { Integers } from './integers.ts';
 import { functionOf, keyOf, type RawStep, stepsOf, MalformedTransactionError } from './steps.ts';
@@ -18,21 +18,21 @@ export const UNKNOWN = 2;
 /** The step value of a read that has not completed. */
 const UNANSWERED = -(2 ** 31);
 
-interface Key {
+interface KeyRecord {
   readonly name: string;
   /** The value before the first transaction, and its element (-1 for null, unless null is also written). */
   readonly initialValue: Json;
   initial: number;
   /** The longest list read, as values and as elements. */
-  longest: readonly Json[];
-  readonly spine: number[];
+  longestValues: readonly Json[];
+  readonly longestElements: number[];
   /** Elements by value: an array for small integers, which most values are, and a map for all others. */
-  readonly counted: (number | undefined)[];
+  readonly elementsBySmallInteger: (number | undefined)[];
   readonly elements: Map<string | number, number>;
 }
 
 export class Recording {
-  readonly keys: Key[] = [];
+  readonly keys: KeyRecord[] = [];
   /** By transaction: the process, the first and last op (-1 if it has not completed), the outcome, the first step. */
   readonly processes = new Integers();
   readonly begins = new Integers();
@@ -85,7 +85,7 @@ export class Recording {
   }
 
   /** Returns the element by which reads refer to the value of `element`. */
-  canonical(element: number): number {
+  canonicalElement(element: number): number {
     return this.#firstWriteOfRepeat.size === 0 ? element : (this.#firstWriteOfRepeat.get(element) ?? element);
   }
 
@@ -100,7 +100,7 @@ export class Recording {
     this.#invocationSteps.push(this.stepKeys.length);
     for (const step of stepsOf(op, value)) {
       const f = functionOf(op, step);
-      const key = this.#keyIn(op, step);
+      const key = this.#checkedKeyNumber(op, step);
       this.stepKeys.push(key);
       if (f === 'read') {
         this.stepValues.push(UNANSWERED);
@@ -185,7 +185,7 @@ export class Recording {
     if ((f === 'write') !== this.isOfRegisters) return false;
     const value = step[2] ?? null;
     const asked = this.values[element]!;
-    return value === asked || identity(value) === identity(asked);
+    return value === asked || identityKey(value) === identityKey(asked);
   }
 
   #refuse(transaction: number, op: number): never {
@@ -223,7 +223,7 @@ export class Recording {
   #withoutPrefix(reader: number, key: number, list: readonly Json[]): readonly Json[] {
     const prefix = this.#prefixOf(key);
     if (prefix.length === 0) return list;
-    if (prefix.every((value, at) => at < list.length && identity(value) === identity(list[at]!)))
+    if (prefix.every((value, at) => at < list.length && identityKey(value) === identityKey(list[at]!)))
       return list.slice(prefix.length);
     this.truncatedReads.push({ reader, key });
     return list;
@@ -231,19 +231,19 @@ export class Recording {
 
   /** Encodes a list for `reads`, and extends the spine if the list continues it. */
   #lengthOf(key: number, list: readonly Json[]): number {
-    const { spine, longest } = this.keys[key]!;
-    const common = Math.min(list.length, longest.length);
+    const { longestElements, longestValues } = this.keys[key]!;
+    const common = Math.min(list.length, longestValues.length);
     let same = 0;
-    while (same < common && list[same] === longest[same]) same++;
+    while (same < common && list[same] === longestValues[same]) same++;
     // Objects can be equal without being identical.
-    while (same < common && this.#elementNumber(key, list[same]!) === spine[same]) same++;
+    while (same < common && this.#elementNumber(key, list[same]!) === longestElements[same]) same++;
     if (same < common) {
       this.irregularLists.push(list.map((element) => this.#elementNumber(key, element)));
       return -this.irregularLists.length;
     }
-    if (list.length > longest.length) {
-      for (let at = same; at < list.length; at++) spine.push(this.#elementNumber(key, list[at]!));
-      this.keys[key]!.longest = list;
+    if (list.length > longestValues.length) {
+      for (let at = same; at < list.length; at++) longestElements.push(this.#elementNumber(key, list[at]!));
+      this.keys[key]!.longestValues = list;
     }
     return list.length;
   }
@@ -265,7 +265,7 @@ export class Recording {
    * Returns the number of a step's key. Checks the key's JSON type, because keys are identified by name and `1` and
    * `"1"` would be taken for one key.
    */
-  #keyIn(op: number, step: RawStep): number {
+  #checkedKeyNumber(op: number, step: RawStep): number {
     const key = this.key(keyOf(step));
     const first = (this.#writtenKeys[key] ??= step[1]!);
     if (typeof first === typeof step[1]) return key;
@@ -285,9 +285,9 @@ export class Recording {
         name,
         initialValue,
         initial: -1,
-        longest: [],
-        spine: [],
-        counted: [],
+        longestValues: [],
+        longestElements: [],
+        elementsBySmallInteger: [],
         elements: new Map(),
       });
       if (initialValue !== null) this.keys[key]!.initial = this.#elementNumber(key, initialValue);
@@ -296,18 +296,18 @@ export class Recording {
   }
 
   #elementNumber(key: number, value: Json): number {
-    const { counted, elements } = this.keys[key]!;
-    if (fitsDenseArray(value, counted)) {
-      const element = counted[value];
+    const { elementsBySmallInteger, elements } = this.keys[key]!;
+    if (fitsDenseArray(value, elementsBySmallInteger)) {
+      const element = elementsBySmallInteger[value];
       if (element !== undefined) return element;
     }
-    const same = identity(value);
+    const same = identityKey(value);
     const known = elements.size === 0 ? undefined : elements.get(same);
     if (known !== undefined) return known;
     const element = this.values.length;
-    if (fitsDenseArray(value, counted)) {
-      while (counted.length <= value) counted.push(undefined);
-      counted[value] = element;
+    if (fitsDenseArray(value, elementsBySmallInteger)) {
+      while (elementsBySmallInteger.length <= value) elementsBySmallInteger.push(undefined);
+      elementsBySmallInteger[value] = element;
     } else elements.set(same, element);
     return this.#add(key, value);
   }

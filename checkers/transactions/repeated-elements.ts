@@ -39,7 +39,7 @@ export interface JudgedLists {
 
 /** `assignments` limits the work on assignments after the first. */
 export function judgeRepeatedElements(original: Recording, budget: Budget, assignments: Budget): JudgedLists {
-  const repeated = repeatedIn(original);
+  const repeated = findRepeatedElements(original);
   const ambiguous = repeated.filter(
     ({ possible, occurrences }) => possible.length > 1 && occurrences > 0 && occurrences <= possible.length,
   );
@@ -102,7 +102,7 @@ export function judgeRepeatedElements(original: Recording, budget: Budget, assig
   return { judged: { ...judged, broken, undecided: open }, recording, omitsElements: ambiguous.length > 0 };
 }
 
-function repeatedIn({
+function findRepeatedElements({
   repeats,
   keys,
   irregularLists: odd,
@@ -111,7 +111,7 @@ function repeatedIn({
   ends,
 }: Recording): readonly RepeatedElement[] {
   const occurrences = new Map<number, number>();
-  for (const list of [...keys.map(({ spine }) => spine), ...odd]) {
+  for (const list of [...keys.map(({ longestElements }) => longestElements), ...odd]) {
     const counts = new Map<number, number>();
     for (const element of list) if (repeats.has(element)) counts.set(element, (counts.get(element) ?? 0) + 1);
     for (const [element, count] of counts)
@@ -170,7 +170,7 @@ function withUniqueElements(original: Recording, assignment: AppendAssignment, b
   } = original;
   budget.spend(10_000 + 100 * stepKeys.length);
   const listOf = (key: number, read: number): readonly number[] => {
-    const list = read < 0 ? odd[-1 - read]! : keys[key]!.spine.slice(0, read);
+    const list = read < 0 ? odd[-1 - read]! : keys[key]!.longestElements.slice(0, read);
     budget.spend(4 * list.length);
     const counts = new Map<number, number>();
     const assigned: number[] = [];
@@ -191,7 +191,7 @@ function withUniqueElements(original: Recording, assignment: AppendAssignment, b
       const [key, value] = [stepKeys.at(step), stepValues.at(step)];
       if (value < 0)
         steps.push(['r', keys[key]!.name, isCompletion ? listOf(key, reads.at(-1 - value)) : null]);
-      else if (assignment.get(original.canonical(value)) !== null)
+      else if (assignment.get(original.canonicalElement(value)) !== null)
         steps.push(['append', keys[key]!.name, value]);
     }
     return steps;

@@ -1,8 +1,8 @@
 import { expect, test } from 'vitest';
 import type { Json, Op } from '../../history/op.ts';
-import { draws } from '../../testing/same-draws.ts';
+import { caseCount } from '../../testing/same-draws.ts';
 import { CheckerSet } from '../compose.ts';
-import { compareWithBruteForce, differenceIn } from './testing/compare.ts';
+import { compareWithBruteForce, describeFirstDifference } from './testing/compare.ts';
 import { randomTransactions } from './testing/random-transactions.ts';
 import { simulate } from './testing/store.ts';
 import { Transactions } from './transactions.ts';
@@ -25,10 +25,10 @@ test.each(['lists', 'registers'] as const)(
   { tags: ['drawn'] },
   (on) => {
     const counts = { holds: 0, broken: 0, undecided: 0 };
-    for (let seed = 1; seed <= draws(10_000, 333); seed++) {
+    for (let seed = 1; seed <= caseCount(10_000, 333); seed++) {
       const ops = withRepeats(seed, on);
       const found = compareWithBruteForce(ops, on, { x: on === 'lists' ? [0] : 0 });
-      expect(differenceIn(ops, found), `seed ${seed}`).toBeUndefined();
+      expect(describeFirstDifference(ops, found), `seed ${seed}`).toBeUndefined();
       for (const one of found) counts[one.found]++;
     }
     expect(Math.min(counts.holds, counts.broken)).toBeGreaterThan(500);
@@ -41,7 +41,7 @@ test(
   { tags: ['drawn'] },
   () => {
     const found = new Set<string>();
-    for (let seed = 1; seed <= draws(4000, 133); seed++) {
+    for (let seed = 1; seed <= caseCount(4000, 133); seed++) {
       const ops = randomTransactions(seed, 'registers', 5).map((op): Op => {
         const steps = op.value as [string, string, Json][];
         return {
@@ -50,7 +50,7 @@ test(
         };
       });
       const all = compareWithBruteForce(ops, 'registers', seed % 2 === 0 ? {} : { x: 1 });
-      expect(differenceIn(ops, all), `seed ${seed}`).toBeUndefined();
+      expect(describeFirstDifference(ops, all), `seed ${seed}`).toBeUndefined();
       for (const one of all) found.add(one.found);
       expect(all).not.toEqual([]);
     }
@@ -64,7 +64,7 @@ test.each([
   [{ memory: 1000 }, '--memory'],
 ])('a history with repeated values is unknown if the search exceeds the limit %o', (options, advice) => {
   const checker = new Transactions('serializable', options);
-  for (const op of simulate({ transactions: 5000, on: 'registers', isolation: 'serializable' }))
+  for (const op of simulate({ transactions: 5000, objectType: 'registers', isolation: 'serializable' }))
     checker.push(op);
   const { verdict, summary } = checker.finish();
   expect(verdict).toBe('unknown');

@@ -65,9 +65,9 @@ class Replay {
     let states = 0;
     let isRead = true;
     for (let key = 0; key < keys.length; key++) {
-      const { spine } = keys[key]!;
+      const { longestElements } = keys[key]!;
       this.#initialStates[key] = states;
-      for (const element of spine) {
+      for (const element of longestElements) {
         const writer = recording.writers.at(element);
         if (writer < 0 || recording.outcomes.at(writer) === FAILED || this.#appendedTo[element]! >= 0)
           isRead = false;
@@ -138,8 +138,8 @@ class Replay {
   #findObservedUnknowns(): Uint8Array {
     const { keys, writers, outcomes, length } = this.#recording;
     const seen = new Uint8Array(length);
-    for (const { spine } of keys) {
-      for (const element of spine) {
+    for (const { longestElements } of keys) {
+      for (const element of longestElements) {
         const writer = writers.at(element);
         if (outcomes.at(writer) === UNKNOWN) seen[writer] = 1;
       }
@@ -169,7 +169,8 @@ class Replay {
       }
       const state = this.#appendedTo[value]!;
       // Unread appends follow all appends that were read.
-      this.#states[step] = state < 0 ? -1 - (this.#initialStates[key]! + keys[key]!.spine.length) : state;
+      this.#states[step] =
+        state < 0 ? -1 - (this.#initialStates[key]! + keys[key]!.longestElements.length) : state;
       if (isFirst && appended[key] !== -2 - one)
         this.#stepRequirements[step] = read[key] === one ? APPEND_TO_READ : APPEND;
       appended[key] = state < 0 ? -2 - one : one;

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import type { Json, Op } from '../../history/op.ts';
-import { draws } from '../../testing/same-draws.ts';
+import { caseCount } from '../../testing/same-draws.ts';
 import { titleOf } from './explain.ts';
 import type { RequestedLevel } from './levels.ts';
 import { randomTransactions } from './testing/random-transactions.ts';
@@ -66,7 +66,7 @@ test('two reads that imply opposite orders of register writes violate monotonic 
 
 test('monotonic atomic view is stronger than read committed and weaker than read atomic', () => {
   const seen = new Set<string>();
-  for (let seed = 0; seed < draws(3000); seed++) {
+  for (let seed = 0; seed < caseCount(3000); seed++) {
     const ops = randomTransactions(seed);
     const levels = ['read-committed', 'monotonic-atomic-view', 'read-atomic'] as const;
     seen.add(levels.map((level) => check(ops, level).verdict).join(' '));

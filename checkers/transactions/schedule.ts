@@ -15,7 +15,7 @@ export function hasSchedule(
   lines: readonly VersionOrder[],
 ): boolean {
   const transactions = ranks.length;
-  const first = graph.rows();
+  const first = graph.edgeOffsets();
   const states = graph.nodes * 2;
   const before = new Int32Array(states);
   const targets = function* (state: number): Generator<number> {

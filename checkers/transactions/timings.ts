@@ -32,7 +32,7 @@ export class Timings {
   }
 
   /** `begin` is the op index of the invocation. */
-  of(begin: number): Timing {
+  get(begin: number): Timing {
     const row = this.#rowOf(begin);
     const completed = this.#completionTimes[row]!;
     return {

@@ -1,9 +1,9 @@
 import { describe, expect, test } from 'vitest';
 import type { Json, Op, OpType } from '../../history/op.ts';
-import { draws } from '../../testing/same-draws.ts';
+import { caseCount } from '../../testing/same-draws.ts';
 import { type Level, LEVELS, strongestLevels, weakestLevels } from './levels.ts';
 import { Transactions, type TransactionsDetails } from './transactions.ts';
-import { compareWithBruteForce, differenceIn } from './testing/compare.ts';
+import { compareWithBruteForce, describeFirstDifference } from './testing/compare.ts';
 import { randomTransactions } from './testing/random-transactions.ts';
 
 /** Parses steps: `r x 1 2` reads [1, 2] from x, `r x` reads an empty list, and `a x 3` appends 3. */
@@ -226,7 +226,7 @@ test('each isolation level implies the weaker ones', () => {
 });
 
 /** The number of small random histories, enough for each level to be both satisfied and violated. */
-const HISTORY_COUNT = draws(15_000, 500);
+const HISTORY_COUNT = caseCount(15_000, 500);
 
 test(
   'the levels of random list histories equal those found by trying every order of transactions',
@@ -236,7 +236,7 @@ test(
     for (let seed = 1; seed <= HISTORY_COUNT; seed++) {
       const ops = randomTransactions(seed);
       const found = compareWithBruteForce(ops, 'lists');
-      expect(differenceIn(ops, found), `seed ${seed}`).toBeUndefined();
+      expect(describeFirstDifference(ops, found), `seed ${seed}`).toBeUndefined();
       for (const { level, holds } of found) {
         seen.set(`${level} ${holds}`, (seen.get(`${level} ${holds}`) ?? 0) + 1);
       }

@@ -9,7 +9,7 @@
  */
 import type { Op } from '../../history/op.ts';
 import { OutOfBudget, withinBudget } from '../budget.ts';
-import { counted } from '../listed.ts';
+import { formatCount } from '../listed.ts';
 import { MalformedHistoryError, type PairingEvent, Pairing } from '../pairing.ts';
 import { FaultLog } from '../run/faults.ts';
 import type { Checker, CheckResult } from '../types.ts';
@@ -109,11 +109,11 @@ export class Transactions implements Checker {
     const decision = decideRequestedLevel(evidence, checked, this.#level, this.#recording.repeats.size > 0);
     const details = this.#buildDetails(checked, decision);
     const { committed, transactions } = details;
-    const held = `${counted(committed, 'transaction')} on ${counted(details.keys, this.#predicates ? 'row' : 'key')}`;
+    const held = `${formatCount(committed, 'transaction')} on ${formatCount(details.keys, this.#predicates ? 'row' : 'key')}`;
     const others =
       details.holds.length === 0
         ? 'no level holds'
-        : `${details.holds.join(' and ')} ${details.holds.length === 1 ? 'holds' : 'hold'} for the ${counted(committed, 'committed transaction')}`;
+        : `${details.holds.join(' and ')} ${details.holds.length === 1 ? 'holds' : 'hold'} for the ${formatCount(committed, 'committed transaction')}`;
     if (decision.outcome === 'broken') {
       const anomalies = violationsIn(details, levelToJudge(this.#level, this.#predicates !== undefined)).map(
         (kind) => ({ kind, summary: `not ${this.#level}: ${kind}` }),

@@ -4,7 +4,7 @@
  */
 import { inspect, types } from 'node:util';
 import type { Model } from 'porcupine-ts';
-import { identity } from '../../checkers/identity.ts';
+import { identityKey } from '../../checkers/identity.ts';
 import { isList, isObject, unwrapTag } from '../../history/json.ts';
 import { integerJson } from '../../history/numbers.ts';
 import type { Json } from '../../history/op.ts';
@@ -38,7 +38,7 @@ export function toHistoryJson(value: unknown, keepBigints = false, depth = 0): J
 /** Sets and maps are equal regardless of the order of their entries and of the members of objects in them. */
 function sortCanonically(items: readonly Json[]): readonly Json[] {
   return items
-    .map((item) => [String(identity(item)), item] as const)
+    .map((item) => [String(identityKey(item)), item] as const)
     .sort(([a], [b]) => (a < b ? -1 : a > b ? 1 : 0))
     .map(([, item]) => item);
 }

@@ -3,7 +3,7 @@ import { relative, resolve } from 'node:path';
 import { stripVTControlCharacters } from 'node:util';
 import { stringify } from 'yaml';
 import { shellWord } from '../words/shell-words.ts';
-import { answerLines } from '../report/terminal/verdict.ts';
+import { fullVerdictLines } from '../report/terminal/verdict.ts';
 import { formatProblems, loadCatalogue, loadPlan, resolvePlan, type Overrides } from '../plan/index.ts';
 import { runPlan as runResolved, type RunOutcome } from '../runner/run.ts';
 import type { RunEvent } from '../runner/events.ts';
@@ -87,6 +87,6 @@ export async function runPlan(plan: string | PlanFields, options: RunPlanOptions
   });
   const { verdict, folder } = outcome;
   if (verdict.met) return outcome;
-  const message = `${verdict.plan}, seed ${verdict.seed}: ${answerLines(verdict, folder).join('\n')}`;
+  const message = `${verdict.plan}, seed ${verdict.seed}: ${fullVerdictLines(verdict, folder).join('\n')}`;
   throw new Failed(stripVTControlCharacters(message), verdict.verdict, verdict.expect);
 }

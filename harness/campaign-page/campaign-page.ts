@@ -19,12 +19,12 @@ import { markup, type Content } from '../report/html/markup.ts';
 import { whyChart } from '../report/html/why-section.ts';
 import { count, milliseconds, plural } from '../words/text.ts';
 import { campaignStatus } from './campaign-status.ts';
-import { codeGrowthOf, codeSection } from './code-section.ts';
-import { coverageSection, growthOf, neverReachedSection } from './coverage-sections.ts';
+import { codeGrowthChart, codeSection } from './code-section.ts';
+import { coverageSection, coverageGrowthChart, neverReachedSection } from './coverage-sections.ts';
 import { findingSection, seedList, whyChartId } from './finding-section.ts';
 import { findingsIn, groupByCause, runsOf, type CampaignFinding } from './findings.ts';
 import { causeSection, overviewSection } from './overview-sections.ts';
-import { startOf, type StoredCampaign } from './stored-campaign.ts';
+import { parseStartTime, type StoredCampaign } from './stored-campaign.ts';
 
 /** Further findings appear only in the overview. */
 const MAX_SECTIONS = 50;
@@ -37,8 +37,8 @@ export function campaignPageHtml(campaign: StoredCampaign, links: Links): string
   const findings = findingsIn(campaign);
   const detailed = findings.slice(0, MAX_SECTIONS);
   const groups = groupByCause(detailed);
-  const [growth, codeGrowth] = [growthOf(report), codeGrowthOf(report)];
-  const start = startOf(path);
+  const [growth, codeGrowth] = [coverageGrowthChart(report), codeGrowthChart(report)];
+  const start = parseStartTime(path);
   const errors = failures.filter(({ checker }) => !hasVerdict(checker));
   return pageHtml({
     kind: 'Campaign',

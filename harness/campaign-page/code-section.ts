@@ -25,7 +25,7 @@ const MAX_PACKAGES = 300;
 const MAX_NAME = 80;
 
 /** The blocks of different shards overlap, so a merged campaign shows the shard that reached the most. */
-export function codeGrowthOf({ traits, code }: ExplorationReport): GrowthChart | undefined {
+export function codeGrowthChart({ traits, code }: ExplorationReport): GrowthChart | undefined {
   const [curve = []] = (traits?.blocks ?? []).toSorted((a, b) => (b.at(-1)?.[1] ?? 0) - (a.at(-1)?.[1] ?? 0));
   if (code === undefined || curve.length < 2) return undefined;
   const values = [0, ...curve.map(([, blocks]) => blocks)];
@@ -48,7 +48,11 @@ export function codeSection(
   const rows = packages
     .filter((each) => each.enteredFunctions < each.functions && (each.isOwn || each.enteredFunctions > 0))
     .slice(0, MAX_PACKAGES)
-    .map((each) => [each.name, ratioBar(each.enteredFunctions, each.functions, 'valid'), neverEntered(each)]);
+    .map((each) => [
+      each.name,
+      ratioBar(each.enteredFunctions, each.functions, 'valid'),
+      neverEnteredContent(each),
+    ]);
   const files = [CODE_FILES.neverEntered, CODE_FILES.lcov].flatMap((name) => {
     const file = join(path, basename(report.code!.folder), name);
     return isSafeFile(path, file) ? [link(links.file(file), code(name))] : [];
@@ -76,7 +80,7 @@ export function codeSection(
   return { id: 'code', title: 'Code coverage', label: 'Code', body };
 }
 
-function neverEntered({
+function neverEnteredContent({
   functions,
   enteredFunctions,
   neverEntered: names,

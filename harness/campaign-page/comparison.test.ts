@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { stream } from '../../nemesis/random.ts';
+import { randomStream } from '../../nemesis/random.ts';
 import type { TraitSample } from '../explore/traits/trait-report.ts';
 import { compare } from './comparison.ts';
 
@@ -42,7 +42,7 @@ test('an overlap is not significant if one of its faults explains the difference
 });
 
 test('if 60 traits are unrelated to the failure, at most 1% of campaigns show a significant one', () => {
-  const random = stream(1, 'comparison');
+  const random = randomStream(1, 'comparison');
   const sample = (seeds: number): TraitSample => {
     const drawn = (percent: number): number =>
       Array.from({ length: seeds }, () => random.int(100) < percent).filter(Boolean).length;

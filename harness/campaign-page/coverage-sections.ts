@@ -27,7 +27,7 @@ const CHART_LINES = {
 };
 
 /** Returns undefined for a report of an earlier release, and for a single seed. */
-export function growthOf({ traits, tally }: ExplorationReport): GrowthChart | undefined {
+export function coverageGrowthChart({ traits, tally }: ExplorationReport): GrowthChart | undefined {
   if (traits === undefined || tally.seeds < 2) return undefined;
   const events = Object.entries(traits.firstSeen).map(([trait, seeds]) => ({
     kind: splitTrait(trait)[0],

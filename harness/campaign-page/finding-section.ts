@@ -19,8 +19,8 @@ import type { Links } from '../report/html/links.ts';
 import { joinContent, markup, type Content } from '../report/html/markup.ts';
 import { whyContent } from '../report/html/why-section.ts';
 import { headingOf, proofsIn } from '../report/proofs.ts';
-import { examiningCommands, pathWord } from '../report/run-commands.ts';
-import { stacksOf } from '../report/stacks.ts';
+import { diagnosticCommands, formatPathArgument } from '../report/run-commands.ts';
+import { readStackLines } from '../report/stacks.ts';
 import { count, plural } from '../words/text.ts';
 import { comparisonHtml } from './comparison-html.ts';
 import { necessaryFactors, type CampaignFinding } from './findings.ts';
@@ -37,7 +37,7 @@ export function findingSection(finding: CampaignFinding, campaign: StoredCampaig
   const { tally, traits } = campaign.report;
   const [first] = group.failures;
   const page = example && links.run(example.folder.path);
-  const stacks = example === undefined ? [] : stacksOf(example.folder.path);
+  const stacks = example === undefined ? [] : readStackLines(example.folder.path);
   const facts = [
     `${count(group.count)} of ${plural(tally.seeds, 'seed')}`,
     ...(first ? [`first seed ${first.seed}${first.variants ? ` (${first.variants.join(' ')})` : ''}`] : []),
@@ -83,9 +83,9 @@ function explanationContent(
 }
 
 function causeContent(finding: CampaignFinding): Content {
-  const { why, examined, shrunk } = finding;
+  const { why, examinedRun, shrunk } = finding;
   if (why === undefined) return false;
-  const run = examined === shrunk?.run ? 'the shrunk run' : `the run of seed ${examined?.verdict.seed}`;
+  const run = examinedRun === shrunk?.run ? 'the shrunk run' : `the run of seed ${examinedRun?.verdict.seed}`;
   const needs = necessaryFactors(finding).map(
     ({ name, with: kept, without }) =>
       markup`<li>${name} <span class="soft">(${kept.failed} of ${plural(kept.runs, 'run')} failed with it, and ${without.failed} of ${without.runs} without)</span></li>`,
@@ -109,7 +109,7 @@ function shrunkContent(finding: CampaignFinding, links: Links): Content {
       heading,
       codeBlock([script.text]),
       copyableCommand(
-        `faultline script ${pathWord(example.folder.path)} ${pathWord(script.file)}`,
+        `faultline script ${formatPathArgument(example.folder.path)} ${formatPathArgument(script.file)}`,
         'Run the script',
       ),
     ];
@@ -126,21 +126,22 @@ function shrunkContent(finding: CampaignFinding, links: Links): Content {
       markup`<p class="warning">The finding changed to ${code(signature ?? '')}, which may be another bug.</p>`,
     !minimal && note('Shrinking stopped early, so this case may not be minimal.'),
     events.length > 0 && codeBlock(events),
-    copyableCommand(`faultline run ${pathWord(run.folder.plan)}`, 'Run this case'),
+    copyableCommand(`faultline run ${formatPathArgument(run.folder.plan)}`, 'Run this case'),
   ];
 }
 
 function commandsContent(finding: CampaignFinding, campaign: StoredCampaign): Content {
   const { signature, group, example, shrunk } = finding;
   const plan = currentPathOf(campaign, group.failures[0]?.plan);
-  const again = plan !== undefined && copyableCommand(`faultline run ${pathWord(plan)}`, 'Run the seed');
+  const again =
+    plan !== undefined && copyableCommand(`faultline run ${formatPathArgument(plan)}`, 'Run the seed');
   if (example === undefined) return again || note('No run or plan of this finding is in the results folder.');
   const isDone = (verb: string): boolean =>
     (verb === 'shrink' && shrunk !== undefined) || (verb === 'why' && necessaryFactors(finding).length > 0);
   return [
-    copyableCommand(`faultline replay ${pathWord(example.folder.path)}`, 'Replay'),
+    copyableCommand(`faultline replay ${formatPathArgument(example.folder.path)}`, 'Replay'),
     again,
-    examiningCommands(example.folder, example.verdict, signature).map(
+    diagnosticCommands(example.folder, example.verdict, signature).map(
       ({ verb, line, purpose }) => !isDone(verb) && copyableCommand(line, purpose),
     ),
   ];

@@ -19,7 +19,7 @@ export interface CampaignFinding {
   readonly shrunk: ShrunkCase | undefined;
   /** The most conclusive result of `why` for the finding, and the run that it examined. */
   readonly why: Why | undefined;
-  readonly examined: StoredRun | undefined;
+  readonly examinedRun: StoredRun | undefined;
 }
 
 export interface CauseGroup {
@@ -54,7 +54,7 @@ export function findingsIn(campaign: StoredCampaign): readonly CampaignFinding[]
       example: runs[0],
       shrunk,
       why: examined?.why,
-      examined: examined?.run,
+      examinedRun: examined?.run,
     };
   });
 }

@@ -42,7 +42,7 @@ export function findCampaigns(root: string): readonly string[] {
 }
 
 /** Returns the time in the folder's name, if it still has that name. */
-export function startOf(folder: string): Date | undefined {
+export function parseStartTime(folder: string): Date | undefined {
   const [, day, hour, minute, second] = FOLDER_NAME.exec(basename(folder)) ?? [];
   const start = new Date(`${day}T${hour}:${minute}:${second}Z`);
   return Number.isNaN(start.getTime()) ? undefined : start;

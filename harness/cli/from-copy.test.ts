@@ -33,7 +33,7 @@ describe.runIf(available)('explore --moments', { tags: ['deep'] }, () => {
       setup: ['sh', '-c', `echo setup $(date -u +%Y) >>${log}; echo [] >set`],
       prepare: { command: ['sh', '-c', `echo prepare >>${log}`] },
     };
-    const faultline = smallStore({ isCareless: true, plan: PLAN, system });
+    const faultline = smallStore({ isBuggy: true, plan: PLAN, system });
     const { stdout, all } = await faultline(...EXPLORE_MOMENTS_ARGS, '--host', 'lockstep', '--out', out);
 
     expect(stdout, all).toContain('lost element');

@@ -16,7 +16,7 @@ describe.runIf(available)('host lockstep', { tags: ['deep'] }, () => {
       { fault: 'pause', for: '200ms', every: '1h', after: '10ms' },
       { fault: 'crash', on: { after: 'remove', file: 'set', nth: 9 }, ...SINGLE_FAULT_TIMING },
     ];
-    const faultline = smallStore({ isCareless: true, plan: { nemesis, time: '1500ms' } });
+    const faultline = smallStore({ isBuggy: true, plan: { nemesis, time: '1500ms' } });
     const { stdout, all } = await faultline(...RUN_ARGS);
 
     expect(stdout, all).toContain('9 acknowledged elements are lost');

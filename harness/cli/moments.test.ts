@@ -11,7 +11,7 @@ describe.runIf(canMount)('a fault at a moment', { tags: ['deep'] }, () => {
     const nemesis = [
       { fault: 'crash', on: { after: 'remove', file: 'set', nth: 2 }, ...SINGLE_FAULT_TIMING },
     ];
-    const faultline = smallStore({ isCareless: true, plan: { nemesis } });
+    const faultline = smallStore({ isBuggy: true, plan: { nemesis } });
     const { stdout, all } = await faultline('run', 'plan.yaml', '--out', 'out');
     expect(stdout, all).toContain('crash n1 (after remove set on n1)');
     expect(stdout).toContain('2 acknowledged elements are lost');
@@ -19,7 +19,7 @@ describe.runIf(canMount)('a fault at a moment', { tags: ['deep'] }, () => {
   });
 
   test('explore --moments finds a bug that needs a crash between two system calls, without a hint', async () => {
-    const faultline = smallStore({ isCareless: true, plan: { time: '1500ms', checks: ['set'] } });
+    const faultline = smallStore({ isBuggy: true, plan: { time: '1500ms', checks: ['set'] } });
     const options = ['--moments', '--loses', 'nothing', '--no-shrink', '--host', 'netns', '--jobs', '2'];
     const { stdout, all, exitCode } = await faultline('explore', 'plan.yaml', ...options);
     expect(exitCode, all).toBe(1);

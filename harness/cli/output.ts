@@ -8,7 +8,7 @@ import { printableJson, printableLine, printableProgramLine, styledLine } from '
 export interface Output {
   readonly isTerminal: boolean;
   /** True if the reader closed the pipe, as `head` does. */
-  readonly isLeft: boolean;
+  readonly isPipeClosed: boolean;
   line(text: string): void;
   lines(texts: readonly string[]): void;
   /** Prints multi-line text, such as a plan, a script or a list of errors. */
@@ -69,7 +69,7 @@ export function outputTo(stream: WritableLike): Output {
     get isTerminal() {
       return stream.isTTY === true;
     },
-    get isLeft() {
+    get isPipeClosed() {
       return stream.destroyed === true;
     },
     line: (text) => write([displayLine(text)]),

@@ -8,11 +8,11 @@ const MODULE_COMMENT = /^\/\/ ?(?:#region )?dist\/(\S+\.js)$/;
 export function sourceLocationOf(file: string, line: number, column: number): string {
   const short = `${file.replace(/^.*\/dist\//, '')}:${line}:${column}`;
   if (!short.startsWith('bundled/')) return short;
-  const module = moduleAt(file, line);
+  const module = findModuleAtLine(file, line);
   return module === undefined ? short : `${module} at ${short}`;
 }
 
-function moduleAt(bundle: string, line: number): string | undefined {
+function findModuleAtLine(bundle: string, line: number): string | undefined {
   let lines: readonly string[];
   try {
     lines = readFileSync(bundle, 'utf8').split('\n').slice(0, line);

@@ -7,7 +7,7 @@ import type { KeyDetails, LinearizableDetails } from '../../checkers/linearizabl
 import { resultSummary } from '../../checkers/linearizable/details.ts';
 import type { CheckResult } from '../../checkers/types.ts';
 import { isClientOp, type Op } from '../../history/op.ts';
-import { Explainer, objectOf } from './index.ts';
+import { Explainer, objectKeyOf } from './index.ts';
 import { impossibleReads } from './impossible-reads.ts';
 
 /** Passes every op of the history to `onOp`, in order. */
@@ -27,14 +27,16 @@ export async function withLinearizableAnomalies<T extends CheckWithDetails>(
   // The keys of a history that was checked in segments do not fit in memory.
   if (details == null || details.segmented) return [...checks];
   const keys = details.keys.filter(({ verdict }) => verdict === 'invalid');
-  const objects = new Map(keys.map((key) => [objectOf(key, details), [] as Op[]]));
+  const objects = new Map(keys.map((key) => [objectKeyOf(key, details), [] as Op[]]));
   const context: Op[] = [];
   await read((op) => {
     if (isClientOp(op)) (objects.get(undefined) ?? objects.get(op.key ?? ''))?.push(op);
     else if (op.f !== 'node.status') context.push(op);
   });
   const anomalies = firstOfEachKind([
-    ...keys.map((key) => firstAnomaly(details, key, [...context, ...objects.get(objectOf(key, details))!])),
+    ...keys.map((key) =>
+      firstAnomaly(details, key, [...context, ...objects.get(objectKeyOf(key, details))!]),
+    ),
     ...[...objects.values()].flatMap((ops) => impossibleReads(details, ops)),
   ]);
   return checks.map((one) => (one === check ? { ...one, anomalies } : one));
@@ -42,7 +44,7 @@ export async function withLinearizableAnomalies<T extends CheckWithDetails>(
 
 function firstAnomaly(all: LinearizableDetails, key: KeyDetails, ops: Op[]): Anomaly {
   const details = { ...all, keys: [key] };
-  const explainer = Explainer.ofKey(details);
+  const explainer = Explainer.forFirstKey(details);
   for (const op of ops.sort((a, b) => a.index - b.index)) explainer?.push(op);
   return { kind: explainer?.finish().pattern ?? 'no order explains it', summary: resultSummary(details) };
 }

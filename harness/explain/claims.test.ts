@@ -7,7 +7,7 @@ import { describe, expect, test } from 'vitest';
 import { randomOps } from './testing/broken.ts';
 import { explainHistory } from './testing/explained.ts';
 import type { Json, Op } from '../../history/op.ts';
-import { draws } from '../../testing/same-draws.ts';
+import { caseCount } from '../../testing/same-draws.ts';
 import { FAULT_CLAIMS, withFaults } from './claims/faults.ts';
 import { recordsOf, unverifiedSentences, type Record } from './claims/records.ts';
 
@@ -355,7 +355,7 @@ function citationsHold(sentence: string, records: readonly Record[]): boolean {
   return true;
 }
 
-const HISTORIES = draws(1000, 33);
+const HISTORIES = caseCount(1000, 33);
 
 describe.each(Object.keys(models))('%s', (model) => {
   test('no sentence of an explanation contradicts the history', { tags: ['drawn'] }, async () => {

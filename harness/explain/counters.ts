@@ -3,11 +3,11 @@ import type { Json } from '../../history/op.ts';
 import type { ViolationInput } from './object-context.ts';
 import { isBefore, mayTakeEffect, type ObservedOperation } from './operation.ts';
 import { describeProcess, type ViolationText } from './phrases.ts';
-import { kindOf } from './value.ts';
+import { describeType } from './value.ts';
 
-export function explainCounter({ last, acts, about }: ViolationInput): ViolationText | undefined {
+export function explainCounter({ last, operations, context }: ViolationInput): ViolationText | undefined {
   const read = last.result;
-  if (last.f !== 'read') return explainWrongUpdateResult({ last, acts, about });
+  if (last.f !== 'read') return explainWrongUpdateResult({ last, operations, context });
   if (typeof read !== 'number') {
     const hint =
       typeof read === 'string' && read.trim() !== '' && Number.isFinite(Number(read))
@@ -16,12 +16,14 @@ export function explainCounter({ last, acts, about }: ViolationInput): Violation
     return {
       pattern: 'no number',
       sentences: [
-        `A counter holds a number, but ${read === null ? 'nothing' : kindOf(read)} was read${hint}.`,
+        `A counter holds a number, but ${read === null ? 'nothing' : describeType(read)} was read${hint}.`,
       ],
     };
   }
-  const initial = typeof about.initial === 'number' ? about.initial : 0;
-  const changes = acts.filter((act) => counterDeltaOf(act) !== 0 && mayTakeEffect(act) && act.op < last.end);
+  const initial = typeof context.initial === 'number' ? context.initial : 0;
+  const changes = operations.filter(
+    (act) => counterDeltaOf(act) !== 0 && mayTakeEffect(act) && act.op < last.end,
+  );
   const over = changes.filter((act) => isBefore(act, last));
   const open = changes.filter((act) => !isBefore(act, last));
   const sure = initial + sum(over);
@@ -30,17 +32,17 @@ export function explainCounter({ last, acts, about }: ViolationInput): Violation
     sure + sum(open.filter((act) => !isDecrement(act))),
   ];
   if (read < low || read > high)
-    return explainOutOfBounds(read, [low, high], over, open, initial, about.isOurs);
-  return explainCounterJump(read, last, acts, changes);
+    return explainOutOfBounds(read, [low, high], over, open, initial, context.isFaultlineRun);
+  return explainCounterJump(read, last, operations, changes);
 }
 
 /** Detects an update that returned a value that the counter cannot have had, either before or after the update. */
-function explainWrongUpdateResult({ last, acts, about }: ViolationInput): ViolationText | undefined {
+function explainWrongUpdateResult({ last, operations, context }: ViolationInput): ViolationText | undefined {
   const { result } = last;
   if (typeof result !== 'number') return undefined;
-  const changes = acts.filter((act) => act !== last && mayTakeEffect(act) && act.op < last.end);
+  const changes = operations.filter((act) => act !== last && mayTakeEffect(act) && act.op < last.end);
   const open = changes.filter((act) => !isBefore(act, last));
-  const sure = (typeof about.initial === 'number' ? about.initial : 0) + sum(changes) - sum(open);
+  const sure = (typeof context.initial === 'number' ? context.initial : 0) + sum(changes) - sum(open);
   const [low, high] = [
     sure + sum(open.filter(isDecrement)),
     sure + sum(open.filter((act) => !isDecrement(act))),

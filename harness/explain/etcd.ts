@@ -2,7 +2,7 @@
 import type { EtcdEntry, EtcdRange, EtcdRequest, EtcdResponse } from '../../history/etcd.ts';
 import { describeExchange } from '../../checkers/linearizable/etcd/describe.ts';
 import type { ViolationInput } from './object-context.ts';
-import { isBefore, lastToEnd, type ObservedOperation } from './operation.ts';
+import { isBefore, lastCompleted, type ObservedOperation } from './operation.ts';
 import { describeProcess, type ViolationText } from './phrases.ts';
 
 const requestOf = (act: ObservedOperation): EtcdRequest => act as unknown as EtcdRequest;
@@ -13,23 +13,25 @@ export function etcdResult(act: ObservedOperation, at: string): string {
   return `process ${act.process} got ${describeExchange(requestOf(act), act.result as EtcdResponse)}${at}`;
 }
 
-export function explainEtcd({ last, acts }: ViolationInput): ViolationText | undefined {
+export function explainEtcd({ last, operations }: ViolationInput): ViolationText | undefined {
   const revision = responseOf(last)?.revision;
   if (revision === undefined) return undefined;
-  const ahead = lastToEnd(
-    acts.filter((act) => isBefore(act, last) && (responseOf(act)?.revision ?? 0) > revision),
+  const ahead = lastCompleted(
+    operations.filter((act) => isBefore(act, last) && (responseOf(act)?.revision ?? 0) > revision),
   );
   if (ahead !== undefined) {
     const sentence = `Before this request began, ${describeProcess(ahead)} had already seen revision ${responseOf(ahead)!.revision}.`;
     return { pattern: 'revision decreased', sentences: [sentence] };
   }
   const twin =
-    revisionCreatedBy(last) && acts.find((act) => act !== last && revisionCreatedBy(act) === revision);
+    revisionCreatedBy(last) && operations.find((act) => act !== last && revisionCreatedBy(act) === revision);
   if (twin) {
     const sentence = `The write of ${describeProcess(twin)} also created revision ${revision}, but each write creates its own.`;
     return { pattern: 'duplicate revision', sentences: [sentence] };
   }
-  return last.f === 'etcd.range' ? (outdatedEntry(last, acts) ?? missingEntry(last, acts)) : undefined;
+  return last.f === 'etcd.range'
+    ? (outdatedEntry(last, operations) ?? missingEntry(last, operations))
+    : undefined;
 }
 
 /** Finds a key in a range's result that an answered write had changed by the revision that was read. */

@@ -19,101 +19,104 @@ import { valueObservedBy, versionsOf } from './versions.ts';
 
 interface ModelFamily {
   /** Describes the result, such as `read 7 from n2`. `at` is the phrase that gives the node and time. */
-  did(last: ObservedOperation, at: string): string | undefined;
+  describeResult(last: ObservedOperation, at: string): string | undefined;
   /** Returns the first explanation that applies, or undefined. */
-  find(subject: ViolationInput): ViolationText | undefined;
+  findExplanation(subject: ViolationInput): ViolationText | undefined;
 }
 
 const registerFamily: ModelFamily = {
-  did(last, at) {
+  describeResult(last, at) {
     if (last.outcome === 'mismatch')
-      return `the compare-and-set of process ${last.process} failed${at}, so it did not find ${displayValue(expectedBy(last))}`;
+      return `the compare-and-set of process ${last.process} failed${at}, so it did not find ${displayValue(expectedValueOf(last))}`;
     const saw = valueObservedBy(last);
     if (saw === undefined) return undefined;
     if (last.f !== 'cas') return `process ${last.process} read ${displayValue(saw)}${at}`;
     return `the compare-and-set of process ${last.process} succeeded${at}, so it found ${displayValue(saw)}`;
   },
-  find(subject) {
-    const { last, acts, about } = subject;
-    const versions = versionsOf(acts, about.initial);
-    if (last.outcome === 'mismatch') return explainMismatch(last, expectedBy(last), versions);
+  findExplanation(subject) {
+    const { last, operations, context } = subject;
+    const versions = versionsOf(operations, context.initial);
+    if (last.outcome === 'mismatch') return explainMismatch(last, expectedValueOf(last), versions);
     const saw = valueObservedBy(last);
     if (saw === undefined) return undefined;
-    const isText = acts.some(({ f }) => f === 'append');
+    const isText = operations.some(({ f }) => f === 'append');
     if (isText && typeof saw === 'string') return explainText(saw, subject);
-    return explainObservation({ act: last, saw }, versions, about);
+    return explainObservation({ operation: last, observedValue: saw }, versions, context);
   },
 };
 
 const textFamily: ModelFamily = {
-  did: ({ process, result }, at) => `process ${process} read ${displayValue(result ?? '')}${at}`,
-  find: (subject) => explainText(typeof subject.last.result === 'string' ? subject.last.result : '', subject),
+  describeResult: ({ process, result }, at) => `process ${process} read ${displayValue(result ?? '')}${at}`,
+  findExplanation: (subject) =>
+    explainText(typeof subject.last.result === 'string' ? subject.last.result : '', subject),
 };
 
 const transactionFamily: ModelFamily = {
-  did: ({ process, f, result }, at) =>
+  describeResult: ({ process, f, result }, at) =>
     f === 'txn'
       ? `process ${process}'s transaction returned ${displayValue(result)}${at}`
       : `process ${process} read ${displayValue(result)}${at}`,
-  find: (subject) => explainTransaction(subject, (register) => memberOf(subject.about.initial, register)),
+  findExplanation: (subject) =>
+    explainTransaction(subject, (register) => initialRegisterValue(subject.context.initial, register)),
 };
 
 const setFamily: ModelFamily = {
-  did({ process, f, value, result }, at) {
+  describeResult({ process, f, value, result }, at) {
     if (f === 'contains')
       return `process ${process} was told${at} that the set ${result === true ? 'has' : 'lacks'} ${displayValue(value)}`;
     return `process ${process} read ${isList(result) && result.length > 0 ? displayValue(result) : 'an empty set'}${at}`;
   },
-  find: explainSet,
+  findExplanation: explainSet,
 };
 
 const logFamily: ModelFamily = {
-  did({ process, f, value, result }, at) {
+  describeResult({ process, f, value, result }, at) {
     if (f === 'append')
       return `process ${process} appended ${displayValue(value)} and got offset ${displayValue(result)}${at}`;
     const from = typeof value === 'number' && value > 0 ? ` from offset ${value} on` : '';
     return `process ${process} read ${isList(result) && result.length > 0 ? displayValue(result) : 'no entry'}${from}${at}`;
   },
-  find: explainLog,
+  findExplanation: explainLog,
 };
 
 const counterFamily: ModelFamily = {
-  did: ({ process, result }, at) => `process ${process} read ${displayValue(result)}${at}`,
-  find: explainCounter,
+  describeResult: ({ process, result }, at) => `process ${process} read ${displayValue(result)}${at}`,
+  findExplanation: explainCounter,
 };
 
 const idFamily: ModelFamily = {
-  did: ({ process, result }, at) => `process ${process} was given the id ${displayValue(result)}${at}`,
-  find: explainDuplicateId,
+  describeResult: ({ process, result }, at) =>
+    `process ${process} was given the id ${displayValue(result)}${at}`,
+  findExplanation: explainDuplicateId,
 };
 
 function queueFamily(name: string, order: RemovalOrder): ModelFamily {
   return {
-    did: ({ process, f, result }, at) =>
+    describeResult: ({ process, f, result }, at) =>
       result === null
         ? `process ${process} found the ${name} empty${at}`
         : `process ${process} ${f === 'pop' ? 'popped' : 'dequeued'} ${displayValue(result)}${at}`,
-    find: (subject) => explainQueue(subject, order),
+    findExplanation: (subject) => explainQueue(subject, order),
   };
 }
 
-function lockFamily(find: ModelFamily['find']): ModelFamily {
+function lockFamily(find: ModelFamily['findExplanation']): ModelFamily {
   return {
-    did({ process, f, result }, at) {
+    describeResult({ process, f, result }, at) {
       const token = f === 'acquire' && typeof result === 'number' ? ` with token ${result}` : '';
       return `process ${process} ${f}d the lock${token}${at}`;
     },
-    find,
+    findExplanation: find,
   };
 }
 
 const semaphoreFamily: ModelFamily = {
-  did({ process, f, value }, at) {
+  describeResult({ process, f, value }, at) {
     const count = typeof value === 'number' ? value : 1;
     return `process ${process} ${f}d ${count} ${count === 1 ? 'permit' : 'permits'}${at}`;
   },
-  find: (subject) =>
-    explainSemaphore(subject, typeof subject.about.initial === 'number' ? subject.about.initial : 1),
+  findExplanation: (subject) =>
+    explainSemaphore(subject, typeof subject.context.initial === 'number' ? subject.context.initial : 1),
 };
 
 const FAMILIES: { readonly [model: string]: ModelFamily } = {
@@ -122,13 +125,13 @@ const FAMILIES: { readonly [model: string]: ModelFamily } = {
   kv: registerFamily,
   'string-append': textFamily,
   'multi-register': transactionFamily,
-  etcd: { did: etcdResult, find: explainEtcd },
+  etcd: { describeResult: etcdResult, findExplanation: explainEtcd },
   log: logFamily,
   set: setFamily,
   counter: counterFamily,
   'atomic-counter': {
     ...counterFamily,
-    did: (last, at) => (last.f === 'read' ? counterFamily.did(last, at) : undefined),
+    describeResult: (last, at) => (last.f === 'read' ? counterFamily.describeResult(last, at) : undefined),
   },
   'unique-ids': idFamily,
   'fifo-queue': queueFamily('queue', 'fifo'),
@@ -152,12 +155,12 @@ export function formatNodeAndTime(act: ObservedOperation): string {
   return `${act.node === undefined ? '' : ` from ${act.node}`}${completedAt(act)}`;
 }
 
-function expectedBy({ value }: ObservedOperation): Json {
+function expectedValueOf({ value }: ObservedOperation): Json {
   return isList(value) ? value[0]! : value;
 }
 
 /** Returns a register's initial value: null if `initial` does not list it, undefined if `initial` is not an object. */
-function memberOf(initial: Json | undefined, register: string): Json | undefined {
+function initialRegisterValue(initial: Json | undefined, register: string): Json | undefined {
   if (typeof initial !== 'object' || initial === null || isList(initial)) return undefined;
   return Object.hasOwn(initial, register) ? initial[register] : null;
 }

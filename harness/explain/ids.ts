@@ -3,8 +3,8 @@ import type { ViolationInput } from './object-context.ts';
 import { describeProcess, type ViolationText } from './phrases.ts';
 import { isSameValue, displayValue } from './value.ts';
 
-export function explainDuplicateId({ last, acts }: ViolationInput): ViolationText | undefined {
-  const other = acts.find(
+export function explainDuplicateId({ last, operations }: ViolationInput): ViolationText | undefined {
+  const other = operations.find(
     (act) =>
       act !== last &&
       act.f === last.f &&

@@ -56,7 +56,7 @@ export class Explainer {
   private constructor(details: LinearizableDetails, key: KeyDetails, options: ExplainOptions) {
     this.#details = details;
     this.#key = key;
-    this.#violationContext = new ViolationContext(objectOf(key, details));
+    this.#violationContext = new ViolationContext(objectKeyOf(key, details));
     this.#options = options;
   }
 
@@ -64,11 +64,11 @@ export class Explainer {
   static forChecks(checks: readonly CheckResult[], options: ExplainOptions = {}): Explainer | undefined {
     const found = checks.find(({ checker, verdict }) => checker === 'linearizable' && verdict === 'invalid');
     // The cast is safe: `details` has the type that the checker documents for its result.
-    return Explainer.ofKey(found?.details as unknown as LinearizableDetails | undefined, options);
+    return Explainer.forFirstKey(found?.details as unknown as LinearizableDetails | undefined, options);
   }
 
   /** Returns the explainer of the first key in `details`, if that key has a counterexample. */
-  static ofKey(
+  static forFirstKey(
     details: LinearizableDetails | undefined,
     options: ExplainOptions = {},
   ): Explainer | undefined {
@@ -95,21 +95,23 @@ export class Explainer {
     const family = familyOf(this.#details.model);
     const at = formatNodeAndTime(last);
     const { description } = operations.find(({ invoke }) => invoke === blocked)!;
-    const did = family?.did(last, at) ?? `process ${last.process} got the result ${description}${at}`;
+    const did =
+      family?.describeResult(last, at) ?? `process ${last.process} got the result ${description}${at}`;
     const about = {
-      initial: initialOf(this.#details.initial),
-      isOurs: scene.isOurs,
+      initial: parseInitialState(this.#details.initial),
+      isFaultlineRun: scene.isFaultlineRun,
       finalReads: scene.finalReads,
       crashBetween: (write: ObservedOperation, read: ObservedOperation) =>
         firstStopBetween(scene.faults, write.node, write.end, read.end)?.index,
-      elsewhere: (value: Json) => scene.otherKeyWith(value),
+      otherKeyWithValue: (value: Json) => scene.otherKeyWithValue(value),
     };
-    const { pattern, sentences } = family?.find({ last, acts, about }) ?? GENERAL_EXPLANATION;
-    const key = objectOf(this.#key, this.#details) ?? '';
+    const { pattern, sentences } =
+      family?.findExplanation({ last, operations: acts, context: about }) ?? GENERAL_EXPLANATION;
+    const key = objectKeyOf(this.#key, this.#details) ?? '';
     const where = key === '' ? '' : `key ${displayValue(key)}: `;
     const around = faultContextOf(this.#key.counterexample!, scene, this.#options.leaderRole);
     return {
-      pattern: around.isSplit ? `split brain: ${pattern}` : pattern,
+      pattern: around.isSplitBrain ? `split brain: ${pattern}` : pattern,
       sentences: [`${where}${did} (op ${last.op}).`, ...sentences, ...around.sentences],
     };
   }
@@ -119,7 +121,7 @@ export class Explainer {
  * Returns the key as operations name it, or undefined if all keys form one object. The checker may treat elements or ids
  * under one key as separate objects.
  */
-export function objectOf(
+export function objectKeyOf(
   { key, counterexample }: KeyDetails,
   { model }: LinearizableDetails,
 ): string | undefined {
@@ -129,7 +131,7 @@ export function objectOf(
 }
 
 /** Parses an initial state as models print it: `null`, `"a"`, `1 left`, `{x:0}`. */
-function initialOf(state: string | undefined): Json | undefined {
+function parseInitialState(state: string | undefined): Json | undefined {
   if (state === undefined) return undefined;
   const named = state.replace(/^(-?\d+) left$/, '$1').replaceAll(/([{,])([^"{},:[\]]+):/g, '$1"$2":');
   try {

@@ -18,7 +18,10 @@ test.each([1, 2])(
     const acts = scene.operations
       .map(observedOperationOf)
       .map((act) => ({ ...act, isInProof: proof.includes(act.op) }));
-    const { sentences } = explainOverlappingValues({ act: acts.at(-1)!, saw: 60 }, versionsOf(acts, null))!;
+    const { sentences } = explainOverlappingValues(
+      { operation: acts.at(-1)!, observedValue: 60 },
+      versionsOf(acts, null),
+    )!;
     const cited = [...sentences.join(' ').matchAll(/\(op (\d+)\)/g)].map(([, op]) => Number(op));
     expect(cited).toEqual([read, 9, 6, 3]);
   },

@@ -7,7 +7,7 @@
 import type { Json } from '../../history/op.ts';
 import { mayTakeEffect, type ObservedOperation } from './operation.ts';
 import { describeOperation, type ViolationText } from './phrases.ts';
-import { isSameValue, displayValue, textOf } from './value.ts';
+import { isSameValue, displayValue, canonicalText } from './value.ts';
 import { possibleWriters, type ValueObservation, type Versions } from './versions.ts';
 
 /** The operations that bound the interval in which a value was present. */
@@ -18,11 +18,11 @@ interface Lifetime {
 }
 
 export function explainOverlappingValues(
-  { act: last }: ValueObservation,
+  { operation: last }: ValueObservation,
   versions: Versions,
 ): ViolationText | undefined {
   // The value after an append is not just its argument, so this analysis does not apply.
-  if (versions.changes.some(({ act }) => act.f === 'append')) return undefined;
+  if (versions.changes.some(({ operation }) => operation.f === 'append')) return undefined;
   // Try the operations of the counterexample first, so that the sentences cite the same operations as the table.
   const listed = lifetimes(last, versions, ({ isInProof }) => isInProof === true);
   return (
@@ -75,19 +75,19 @@ function lifetimes(
   versions: Versions,
   mayCite: (act: ObservedOperation) => boolean,
 ): readonly Lifetime[] {
-  const { changes, sights, initial } = versions;
+  const { changes, observations, initial } = versions;
   const by = new Map<string, { value: Json; acts: ObservedOperation[] }>();
   const add = (value: Json, act: ObservedOperation): void => {
     if (act.op > last.end || !mayCite(act)) return;
-    const held = by.get(textOf(value)) ?? { value, acts: [] };
-    by.set(textOf(value), held);
+    const held = by.get(canonicalText(value)) ?? { value, acts: [] };
+    by.set(canonicalText(value), held);
     held.acts.push(act);
   };
-  for (const { act, to } of changes) if (mayTakeEffect(act)) add(to, act);
-  for (const { act, saw } of sights) add(saw, act);
+  for (const { operation, newValue } of changes) if (mayTakeEffect(operation)) add(newValue, operation);
+  for (const { operation, observedValue } of observations) add(observedValue, operation);
   return [...by.values()].flatMap(({ value, acts }) => {
     if (initial === undefined || isSameValue(value, initial)) return [];
-    if (writersOf(value, versions, last) !== 1) return [];
+    if (countPossibleWriters(value, versions, last) !== 1) return [];
     const firstCompleted = acts.reduce((a, b) => (b.end < a.end ? b : a));
     const lastInvoked = acts.reduce((a, b) => (b.op > a.op ? b : a));
     return [{ value, firstCompleted, lastInvoked }];
@@ -95,9 +95,10 @@ function lifetimes(
 }
 
 /** Counts the possible writers of `value`, including `last`, which `possibleWriters` omits but may be a compare-and-set. */
-function writersOf(value: Json, versions: Versions, last: ObservedOperation): number {
+function countPossibleWriters(value: Json, versions: Versions, last: ObservedOperation): number {
   const own = versions.changes.some(
-    ({ act, to }) => act === last && mayTakeEffect(act) && isSameValue(to, value),
+    ({ operation, newValue }) =>
+      operation === last && mayTakeEffect(operation) && isSameValue(newValue, value),
   );
   return possibleWriters(value, versions, last).length + (own ? 1 : 0);
 }

@@ -3,7 +3,7 @@ import type { ViolationInput } from './object-context.ts';
 import {
   latestCompletionIndex,
   isBefore,
-  lastToEnd,
+  lastCompleted,
   mayTakeEffect,
   type ObservedOperation,
 } from './operation.ts';
@@ -16,11 +16,11 @@ import {
 } from './phrases.ts';
 
 /** A lock that any process may release. */
-export function explainMutex({ last, acts }: ViolationInput): ViolationText | undefined {
-  const { gains, drops } = possibleLockChanges(acts, last);
+export function explainMutex({ last, operations }: ViolationInput): ViolationText | undefined {
+  const { gains, drops } = possibleLockChanges(operations, last);
   const [gained, dropped] = [latestCompletionIndex(gains), latestCompletionIndex(drops)];
   if (last.f === 'acquire') {
-    const holder = lastToEnd(
+    const holder = lastCompleted(
       gains.filter((act) => hasCertainlyTakenEffect(act, last) && dropped < Math.min(act.op, last.op)),
     );
     if (holder !== undefined) return describeHeldLock(holder, last, 'no release was in progress after that');
@@ -32,7 +32,7 @@ export function explainMutex({ last, acts }: ViolationInput): ViolationText | un
     const sentence = `Including this operation, the lock had been acquired ${formatTimes(given)}, and ${back === 0 ? 'never released' : `released at most ${formatTimes(back)}`}.`;
     return { pattern: 'lock given twice', sentences: [sentence] };
   }
-  const freed = lastToEnd(
+  const freed = lastCompleted(
     drops.filter((act) => hasCertainlyTakenEffect(act, last) && gained < Math.min(act.op, last.op)),
   );
   if (freed !== undefined) {
@@ -47,10 +47,10 @@ export function explainMutex({ last, acts }: ViolationInput): ViolationText | un
 
 /** A lock that only its holder may release. The holder may acquire the lock again only if `isReentrant`. */
 export function explainOwnedMutex(
-  { last, acts }: ViolationInput,
+  { last, operations }: ViolationInput,
   isReentrant: boolean,
 ): ViolationText | undefined {
-  const { gains, drops } = possibleLockChanges(acts, last);
+  const { gains, drops } = possibleLockChanges(operations, last);
   const counts = new Map<ObservedOperation['process'], number>();
   const count = (acts: readonly ObservedOperation[], by: number): void => {
     for (const { process } of acts) counts.set(process, (counts.get(process) ?? 0) + by);
@@ -68,7 +68,7 @@ export function explainOwnedMutex(
         holds(act.process) > 0 &&
         (act.process !== last.process || !isReentrant),
     );
-    const holder = lastToEnd(holders);
+    const holder = lastCompleted(holders);
     return (
       holder &&
       describeHeldLock(
@@ -81,7 +81,7 @@ export function explainOwnedMutex(
   const mine = gains.filter((act) => act.process === last.process).length;
   const back = drops.filter((act) => act.process === last.process && act.outcome === 'ok').length;
   if (mine > back) return undefined;
-  const holder = lastToEnd(
+  const holder = lastCompleted(
     gains.filter(
       (act) => hasCertainlyTakenEffect(act, last) && act.process !== last.process && holds(act.process) > 0,
     ),
@@ -101,12 +101,12 @@ export function explainOwnedMutex(
 
 /** A lock with increasing fencing tokens. */
 export function explainFencedMutex(subject: ViolationInput): ViolationText | undefined {
-  const { last, acts } = subject;
+  const { last, operations } = subject;
   const found = explainOwnedMutex(subject, false);
   if (found !== undefined || typeof last.result !== 'number') return found;
   const token = last.result;
-  const other = lastToEnd(
-    acts.filter(
+  const other = lastCompleted(
+    operations.filter(
       (act) =>
         act.f === 'acquire' &&
         act !== last &&
@@ -122,13 +122,16 @@ export function explainFencedMutex(subject: ViolationInput): ViolationText | und
 }
 
 /** A semaphore with `permits` permits in total. */
-export function explainSemaphore({ last, acts }: ViolationInput, permits: number): ViolationText | undefined {
-  const { gains, drops } = possibleLockChanges(acts, last);
+export function explainSemaphore(
+  { last, operations }: ViolationInput,
+  permits: number,
+): ViolationText | undefined {
+  const { gains, drops } = possibleLockChanges(operations, last);
   const [sureOut, mayBack] = [sum(gains.filter((act) => hasCertainlyTakenEffect(act, last))), sum(drops)];
   if (last.f === 'acquire') {
     const out = sureOut - mayBack + permitCountOf(last);
     if (out <= permits) return undefined;
-    const holder = lastToEnd(gains.filter((act) => hasCertainlyTakenEffect(act, last)));
+    const holder = lastCompleted(gains.filter((act) => hasCertainlyTakenEffect(act, last)));
     return {
       pattern: 'too many permits',
       sentences: [

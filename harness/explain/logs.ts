@@ -1,21 +1,21 @@
 /** Explains why a log cannot have returned an offset or contained the entries that were read. */
 import { isList } from '../../history/json.ts';
 import type { ViolationInput } from './object-context.ts';
-import { isBefore, lastToEnd, mayTakeEffect, type ObservedOperation } from './operation.ts';
+import { isBefore, lastCompleted, mayTakeEffect, type ObservedOperation } from './operation.ts';
 import { describeProcess, type ViolationText } from './phrases.ts';
 import { explainSequence } from './sequences.ts';
 import { isSameValue } from './value.ts';
 
-export function explainLog({ last, acts }: ViolationInput): ViolationText | undefined {
-  const adders = acts.filter(({ f }) => f === 'append');
-  if (last.f === 'append') return explainOffset(last, adders) ?? explainOffsetAlreadyRead(last, acts);
+export function explainLog({ last, operations }: ViolationInput): ViolationText | undefined {
+  const adders = operations.filter(({ f }) => f === 'append');
+  if (last.f === 'append') return explainOffset(last, adders) ?? explainOffsetAlreadyRead(last, operations);
   return explainSequence({
     last,
-    adders,
+    appends: adders,
     resets: [],
-    acts,
+    operations,
     positionOf: offsetOf,
-    seen: (act) => {
+    sequenceReadBy: (act) => {
       if (act.f !== 'read' || act.outcome !== 'ok') return undefined;
       const from = typeof act.value === 'number' ? act.value : 0;
       return { pieces: isList(act.result) ? act.result : [], from };
@@ -43,7 +43,7 @@ function explainOffset(
     };
   }
   const over = others.filter((act) => act.outcome === 'ok' && isBefore(act, last));
-  const beyond = lastToEnd(over.filter((act) => (offsetOf(act) ?? -1) > offset));
+  const beyond = lastCompleted(over.filter((act) => (offsetOf(act) ?? -1) > offset));
   if (beyond !== undefined) {
     const sentence = `Offset ${offsetOf(beyond)} had been returned to ${describeProcess(beyond)} before this append began, and offsets must increase.`;
     return { pattern: 'offset went back', sentences: [sentence] };
@@ -62,7 +62,7 @@ function explainOffsetAlreadyRead(
 ): ViolationText | undefined {
   const offset = offsetOf(last);
   if (offset === undefined) return undefined;
-  const read = lastToEnd(
+  const read = lastCompleted(
     acts.filter(
       (act) =>
         act.f === 'read' &&

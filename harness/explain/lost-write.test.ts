@@ -8,9 +8,12 @@ import type { ValueObservation } from './versions.ts';
 function sentenceFor(node: string, seconds: number): string | undefined {
   const write = { op: 0, end: 1, node: 'n1', invoked: 0, completed: 0 } as ObservedOperation;
   const last = { op: 3, end: 4, node, invoked: seconds * 1e9 } as ObservedOperation;
-  const sights = [{ act: last, saw: null } as ValueObservation];
+  const sights = [{ operation: last, observedValue: null } as ValueObservation];
   const about = { finalReads: 2, crashBetween: () => undefined } as unknown as ObjectContext;
-  return lostWriteSentence({ write, last, sights, hasWrite: () => false, lacksWrite: () => true }, about);
+  return lostWriteSentence(
+    { write, last, observations: sights, hasWrite: () => false, lacksWrite: () => true },
+    about,
+  );
 }
 
 test('a write is not called lost if another node lacks it just after the acknowledgement', () => {

@@ -11,7 +11,7 @@ export interface MissedWrite {
   readonly write: ObservedOperation;
   /** The operation that should have seen the write. */
   readonly last: ObservedOperation;
-  readonly sights: readonly ValueObservation[];
+  readonly observations: readonly ValueObservation[];
   /** Whether a value that was read shows that the write survived. */
   hasWrite(saw: Json): boolean;
   /** Whether a value that was read certainly lacks the write. */
@@ -23,18 +23,23 @@ export interface MissedWrite {
  * final read still lacks the write.
  */
 export function lostWriteSentence(
-  { write, last, sights, hasWrite, lacksWrite }: MissedWrite,
+  { write, last, observations, hasWrite, lacksWrite }: MissedWrite,
   about: ObjectContext,
 ): string | undefined {
   const crash = about.crashBetween(write, last);
-  const after = sights.filter(({ act }) => act.end > Math.min(crash ?? Infinity, last.op));
-  if (after.some(({ saw }) => hasWrite(saw))) return undefined;
+  const after = observations.filter(({ operation }) => operation.end > Math.min(crash ?? Infinity, last.op));
+  if (after.some(({ observedValue }) => hasWrite(observedValue))) return undefined;
   const { finalReads = Infinity } = about;
   const mayLag = ({ node, invoked }: ObservedOperation): boolean =>
     crash === undefined &&
     node !== write.node &&
     invoked - (write.completed ?? write.invoked) < REPLICATION_LAG;
-  if (after.some(({ act, saw }) => act.op > finalReads && lacksWrite(saw) && !mayLag(act)))
+  if (
+    after.some(
+      ({ operation, observedValue }) =>
+        operation.op > finalReads && lacksWrite(observedValue) && !mayLag(operation),
+    )
+  )
     return 'The write is also missing from every read after all faults were healed: it was acknowledged, and is lost.';
   if (crash === undefined) return undefined;
   // Without a final read, a node that answered before it had replayed its log looks the same.

@@ -6,21 +6,21 @@ export interface ObjectContext {
   /** The object's initial value according to its model. Undefined if the initial state is not a readable value. */
   readonly initial: Json | undefined;
   /** Whether Faultline recorded the history. If so, the initial value is known and no `--init` hint is needed. */
-  readonly isOurs: boolean;
+  readonly isFaultlineRun: boolean;
   /** Index of the `final-reads` entry, after which the runner reads the final state. */
   readonly finalReads: number | undefined;
   /** Returns the op index of a crash of the node that acknowledged `write`, if one happened before `read` ended. */
   crashBetween(write: ObservedOperation, read: ObservedOperation): number | undefined;
   /** Returns another key to which `value` was written, if any. */
-  elsewhere(value: Json): string | undefined;
+  otherKeyWithValue(value: Json): string | undefined;
 }
 
 /**
- * Input of an explanation: the operation `last` with the impossible result, and all `acts` on its object, including
- * `last`.
+ * Input of an explanation: the operation `last` with the impossible result, and all `operations` on its object,
+ * including `last`.
  */
 export interface ViolationInput {
   readonly last: ObservedOperation;
-  readonly acts: readonly ObservedOperation[];
-  readonly about: ObjectContext;
+  readonly operations: readonly ObservedOperation[];
+  readonly context: ObjectContext;
 }

@@ -77,7 +77,7 @@ export function isInProgress(
 }
 
 /** Returns the operation that ended last. Prefers those in the counterexample, so that sentences and table agree. */
-export function lastToEnd<T extends ObservedOperation>(acts: readonly T[]): T | undefined {
+export function lastCompleted<T extends ObservedOperation>(acts: readonly T[]): T | undefined {
   const listed = acts.filter(({ isInProof }) => isInProof);
   return (listed.length > 0 ? listed : acts).reduce<T | undefined>(
     (last, act) => (last === undefined || act.end > last.end ? act : last),

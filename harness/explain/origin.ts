@@ -9,14 +9,14 @@ interface OriginWording {
   /** The noun for the operation, as in the violation's name `early NOUN`. */
   readonly noun: string;
   /** Returns the explanation for an element that no operation tried to add. */
-  never(): ViolationText;
+  explainNeverAdded(): ViolationText;
 }
 
 /** `attempts` are all operations that tried to add the element. Returns undefined if one of them explains `last`. */
-export function impossibleOrigin(
+export function explainImpossibleOrigin(
   attempts: readonly ObservedOperation[],
   last: ObservedOperation,
-  { verb, noun, never }: OriginWording,
+  { verb, noun, explainNeverAdded }: OriginWording,
 ): ViolationText | undefined {
   const inTime = attempts.filter(({ op }) => op < last.end);
   if (inTime.some(mayTakeEffect)) return undefined;
@@ -29,7 +29,7 @@ export function impossibleOrigin(
         : `No ${failed.f} of ${element} had succeeded by then. The first`;
     return { pattern: 'dirty read', sentences: describeFailedWithEffect(failed, lead) };
   }
-  if (late === undefined) return never();
+  if (late === undefined) return explainNeverAdded();
   return {
     pattern: `early ${noun}`,
     sentences: [

@@ -2,7 +2,7 @@
 import type { Json } from '../../history/op.ts';
 import { milliseconds } from '../words/text.ts';
 import type { ObservedOperation } from './operation.ts';
-import { differsOnlyInType, kindOf, displayValue } from './value.ts';
+import { differsOnlyInType, describeType, displayValue } from './value.ts';
 
 export interface ViolationText {
   /** The kind of violation, such as `stale read` or `lost write`. */
@@ -37,10 +37,10 @@ export function describeOperation({ process, f, value, op }: ObservedOperation):
  */
 export function describeAcknowledgement(act: ObservedOperation, last: ObservedOperation): string {
   const acknowledged = `acknowledged${completedAt(act)}`;
-  if (act.end > last.op) return `${acknowledged}, while the ${nounOf(last)} was in progress`;
-  if (!isTimed(act)) return `${acknowledged} before the ${nounOf(last)} began`;
+  if (act.end > last.op) return `${acknowledged}, while the ${operationNoun(last)} was in progress`;
+  if (!isTimed(act)) return `${acknowledged} before the ${operationNoun(last)} began`;
   const ago = (last.invoked - act.completed!) / 1e6;
-  return `${acknowledged}, ${ago < 0.01 ? 'just' : milliseconds(ago)} before the ${nounOf(last)} began`;
+  return `${acknowledged}, ${ago < 0.01 ? 'just' : milliseconds(ago)} before the ${operationNoun(last)} began`;
 }
 
 /** Names an operation's process and time, such as `process 1 at 0.040 s (op 3)`. */
@@ -53,7 +53,7 @@ export function formatTimes(n: number): string {
   return n === 1 ? 'once' : n === 2 ? 'twice' : `${n} times`;
 }
 
-function nounOf({ f }: ObservedOperation): string {
+function operationNoun({ f }: ObservedOperation): string {
   if (f === 'cas') return 'compare-and-set';
   return f === 'get' || f === 'read' ? 'read' : f === 'txn' ? 'transaction' : f;
 }
@@ -79,6 +79,6 @@ export function typeHint(saw: Json, asked: readonly Json[]): readonly string[] {
   const twin = asked.find((value) => differsOnlyInType(value, saw));
   if (twin === undefined) return [];
   return [
-    `${displayValue(twin)} was written, but it is ${kindOf(twin)}, not ${kindOf(saw)}. If they are meant to be equal, the client must return the type that it wrote.`,
+    `${displayValue(twin)} was written, but it is ${describeType(twin)}, not ${describeType(saw)}. If they are meant to be equal, the client must return the type that it wrote.`,
   ];
 }

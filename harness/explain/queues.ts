@@ -1,8 +1,8 @@
 /** Explains why a queue or stack cannot have returned an element, or cannot have been empty. */
 import type { Json } from '../../history/op.ts';
 import type { ViolationInput } from './object-context.ts';
-import { isBefore, lastToEnd, mayTakeEffect, type ObservedOperation } from './operation.ts';
-import { impossibleOrigin } from './origin.ts';
+import { isBefore, lastCompleted, mayTakeEffect, type ObservedOperation } from './operation.ts';
+import { explainImpossibleOrigin } from './origin.ts';
 import {
   describeAcknowledgement,
   formatTimes,
@@ -11,7 +11,7 @@ import {
   describeOperation,
   type ViolationText,
 } from './phrases.ts';
-import { isSameValue, formatValueList, displayValue, textOf } from './value.ts';
+import { isSameValue, formatValueList, displayValue, canonicalText } from './value.ts';
 
 export type RemovalOrder = 'fifo' | 'lifo' | 'least' | 'any';
 
@@ -24,12 +24,15 @@ interface QueueOperations {
   readonly unknownTakes: readonly ObservedOperation[];
 }
 
-export function explainQueue({ last, acts }: ViolationInput, order: RemovalOrder): ViolationText | undefined {
+export function explainQueue(
+  { last, operations }: ViolationInput,
+  order: RemovalOrder,
+): ViolationText | undefined {
   if (last.f !== 'dequeue' && last.f !== 'pop') return undefined;
-  const takers = acts.filter((act) => act.f === last.f && act !== last && act.op < last.end);
+  const takers = operations.filter((act) => act.f === last.f && act !== last && act.op < last.end);
   const moves: QueueOperations = {
     last,
-    puts: acts.filter(({ f }) => f === 'enqueue' || f === 'push'),
+    puts: operations.filter(({ f }) => f === 'enqueue' || f === 'push'),
     takes: takers.filter((act) => act.outcome === 'ok' && act.result !== null),
     unknownTakes: takers.filter((act) => act.outcome === 'unknown'),
   };
@@ -48,10 +51,10 @@ function explainImpossibleElement(element: Json, { last, puts }: QueueOperations
   const verb = putVerb(last);
   const attempts = puts.filter(({ value }) => isSameValue(value, element));
   const values = puts.filter(mayTakeEffect).map(({ value }) => value);
-  return impossibleOrigin(attempts, last, {
+  return explainImpossibleOrigin(attempts, last, {
     verb,
     noun: 'element',
-    never: () => ({
+    explainNeverAdded: () => ({
       pattern: 'phantom element',
       sentences: [`${displayValue(element)} was never ${verb}.`, ...typeHint(element, values)],
     }),
@@ -73,7 +76,7 @@ function explainDuplicateRemoval(
   return {
     pattern: 'duplicate element',
     sentences: [
-      `${displayValue(element)} had already been returned${often} to ${describeProcess(lastToEnd(before)!)}. It was ${putVerb(last)} ${bound}${formatTimes(own.length)} by then.`,
+      `${displayValue(element)} had already been returned${often} to ${describeProcess(lastCompleted(before)!)}. It was ${putVerb(last)} ${bound}${formatTimes(own.length)} by then.`,
     ],
   };
 }
@@ -94,11 +97,11 @@ function certainlyPresentValues(
   const byValue = new Map<string, { value: Json; puts: ObservedOperation[]; taken: number }>();
   for (const act of puts) {
     if (act.outcome !== 'ok' || !isBefore(act, last) || !counts(act)) continue;
-    const text = textOf(act.value);
+    const text = canonicalText(act.value);
     if (!byValue.get(text)?.puts.push(act)) byValue.set(text, { value: act.value, puts: [act], taken: 0 });
   }
   for (const { result } of takes) {
-    const surplus = byValue.get(textOf(result));
+    const surplus = byValue.get(canonicalText(result));
     if (surplus !== undefined) surplus.taken++;
   }
   return [...byValue.values()].filter((one) => one.puts.length > one.taken);
@@ -113,7 +116,7 @@ function clearestExample(inside: readonly RemainingValue[]): readonly RemainingV
 function explainFalselyEmpty(moves: QueueOperations): ViolationText | undefined {
   const { last } = moves;
   const inside = certainlyPresentValues(moves);
-  const act = lastToEnd(clearestExample(inside).flatMap(({ puts }) => puts));
+  const act = lastCompleted(clearestExample(inside).flatMap(({ puts }) => puts));
   if (act === undefined) return undefined;
   const { value, puts, taken } = inside.find((one) => one.puts.includes(act))!;
   const left =

@@ -11,7 +11,7 @@ import {
   latestCompletionIndex,
   isBefore,
   isInProgress,
-  lastToEnd,
+  lastCompleted,
   mayTakeEffect,
   type ObservedOperation,
 } from './operation.ts';
@@ -26,7 +26,7 @@ import {
   describeOperation,
   type ViolationText,
 } from './phrases.ts';
-import { isSameValue, displayValue, textOf } from './value.ts';
+import { isSameValue, displayValue, canonicalText } from './value.ts';
 import {
   possibleWriters,
   valueObservedBy,
@@ -52,26 +52,27 @@ export function explainObservation(
 }
 
 function explainImpossibleValue(
-  { act: last, saw }: ValueObservation,
+  { operation: last, observedValue }: ValueObservation,
   { changes, initial }: Versions,
   about: ObjectContext,
 ): ViolationText | undefined {
-  if (initial === undefined || isSameValue(saw, initial)) return undefined;
+  if (initial === undefined || isSameValue(observedValue, initial)) return undefined;
   const attempts = changes
-    .filter(({ to, act }) => isSameValue(to, saw) && act !== last)
-    .map(({ act }) => act);
+    .filter(({ newValue, operation }) => isSameValue(newValue, observedValue) && operation !== last)
+    .map(({ operation }) => operation);
   // Ignore failed writes that began after `last` completed, because they cannot have written the value.
   const writers = attempts.filter((act) => act.op < last.end || mayTakeEffect(act));
   const inTime = writers.filter(({ op }) => op < last.end);
   if (writers.length === 0) {
-    const elsewhere = about.elsewhere(saw);
+    const elsewhere = about.otherKeyWithValue(observedValue);
     const never =
-      saw === null
+      observedValue === null
         ? 'No operation ever cleared the value'
-        : `No operation ever wrote ${displayValue(saw)} to it`;
-    const hints = typeHint(saw, [...changes.map(({ to }) => to), initial]);
+        : `No operation ever wrote ${displayValue(observedValue)} to it`;
+    const hints = typeHint(observedValue, [...changes.map(({ newValue }) => newValue), initial]);
     const mayBeFirst =
-      !about.isOurs && !changes.some(({ act }) => act.outcome === 'ok' && isBefore(act, last));
+      !about.isFaultlineRun &&
+      !changes.some(({ operation }) => operation.outcome === 'ok' && isBefore(operation, last));
     return {
       pattern: 'phantom value',
       sentences: [
@@ -79,7 +80,7 @@ function explainImpossibleValue(
         ...hints,
         ...(mayBeFirst && hints.length === 0 && elsewhere === undefined
           ? [
-              `If its initial value was ${saw === null ? 'null' : displayValue(saw)}, pass --init ${shellWord(formatValue(saw))}.`,
+              `If its initial value was ${observedValue === null ? 'null' : displayValue(observedValue)}, pass --init ${shellWord(formatValue(observedValue))}.`,
             ]
           : []),
       ],
@@ -90,7 +91,7 @@ function explainImpossibleValue(
     return {
       pattern: 'early value',
       sentences: [
-        `${displayValue(saw)} was written only after this operation had completed, by ${describeOperation(first!)}${invokedAt(first!)}.`,
+        `${displayValue(observedValue)} was written only after this operation had completed, by ${describeOperation(first!)}${invokedAt(first!)}.`,
       ],
     };
   }
@@ -109,45 +110,46 @@ function explainOverwrittenValue(
   versions: Versions,
   about: ObjectContext,
 ): ViolationText | undefined {
-  const { act, saw } = last;
-  const makers = possibleWriters(saw, versions, act).map((maker) => maker.act);
+  const { operation, observedValue } = last;
+  const makers = possibleWriters(observedValue, versions, operation).map((maker) => maker.operation);
   const made = latestCompletionIndex(makers);
   const later = versions.changes.filter(
     (change) =>
-      change.act.outcome === 'ok' &&
-      !isSameValue(change.to, saw) &&
-      isBefore(change.act, act) &&
-      made < change.act.op,
+      change.operation.outcome === 'ok' &&
+      !isSameValue(change.newValue, observedValue) &&
+      isBefore(change.operation, operation) &&
+      made < change.operation.op,
   );
   // A compare-and-set that expected a different value cannot have overwritten the observed value.
   const replacing = later.filter(
-    (change) => change.act.f !== 'cas' || isSameValue(valueObservedBy(change.act)!, saw),
+    (change) =>
+      change.operation.f !== 'cas' || isSameValue(valueObservedBy(change.operation)!, observedValue),
   );
-  const over = lastToEnd((replacing.length > 0 ? replacing : later).map((change) => change.act));
+  const over = lastCompleted((replacing.length > 0 ? replacing : later).map((change) => change.operation));
   if (over === undefined) return undefined;
-  const writer = lastToEnd(makers);
+  const writer = lastCompleted(makers);
   const isOnly = versions.changes.every(
-    ({ act: other, to }) =>
+    ({ operation: other, newValue }) =>
       other === over ||
       !mayTakeEffect(other) ||
-      isSameValue(to, saw) ||
+      isSameValue(newValue, observedValue) ||
       other.op > over.end ||
       other.end < (writer?.op ?? -1),
   );
   const how =
-    saw === null
+    observedValue === null
       ? 'A value had already been written by'
       : replacing.length === 0
-        ? `${displayValue(saw)} had been overwritten before`
-        : `${displayValue(saw)} had been overwritten${isOnly ? '' : ', at the latest'} by`;
+        ? `${displayValue(observedValue)} had been overwritten before`
+        : `${displayValue(observedValue)} had been overwritten${isOnly ? '' : ', at the latest'} by`;
   const loss = lostWriteText(over, later, last, versions, about);
   return {
     pattern: loss === undefined ? 'stale read' : 'lost write',
     sentences: [
-      `${how} ${describeOperation(over)}, ${describeAcknowledgement(over, act)}.`,
-      ...(writer === undefined || saw === null
+      `${how} ${describeOperation(over)}, ${describeAcknowledgement(over, operation)}.`,
+      ...(writer === undefined || observedValue === null
         ? []
-        : [`That write began after ${displayValue(saw)} had been written (op ${writer.op}).`]),
+        : [`That write began after ${displayValue(observedValue)} had been written (op ${writer.op}).`]),
       ...(loss === undefined ? [] : [loss]),
     ],
   };
@@ -161,39 +163,43 @@ function lostWriteText(
   over: ObservedOperation,
   later: readonly ValueChange[],
   last: ValueObservation,
-  { sights }: Versions,
+  { observations }: Versions,
   about: ObjectContext,
 ): string | undefined {
-  const written = new Set(later.map(({ to }) => textOf(to)));
-  const appended = later.flatMap(({ act }) => (act.f === 'append' ? [String(act.value)] : []));
+  const written = new Set(later.map(({ newValue }) => canonicalText(newValue)));
+  const appended = later.flatMap(({ operation }) =>
+    operation.f === 'append' ? [String(operation.value)] : [],
+  );
   const hasWrite = (saw: Json): boolean =>
-    written.has(textOf(saw)) || (typeof saw === 'string' && appended.some((piece) => saw.includes(piece)));
-  const lacksWrite = (saw: Json): boolean => isSameValue(saw, last.saw);
-  return lostWriteSentence({ write: over, last: last.act, sights, hasWrite, lacksWrite }, about);
+    written.has(canonicalText(saw)) ||
+    (typeof saw === 'string' && appended.some((piece) => saw.includes(piece)));
+  const lacksWrite = (saw: Json): boolean => isSameValue(saw, last.observedValue);
+  return lostWriteSentence({ write: over, last: last.operation, observations, hasWrite, lacksWrite }, about);
 }
 
 /** Detects a value that reappeared: another value was observed after all possible writes of this one had ended. */
 function explainReappearingValue(
-  { act: last, saw }: ValueObservation,
+  { operation: last, observedValue }: ValueObservation,
   versions: Versions,
 ): ViolationText | undefined {
-  const makers = possibleWriters(saw, versions, last).map(({ act }) => act);
+  const makers = possibleWriters(observedValue, versions, last).map(({ operation }) => operation);
   const made = latestCompletionIndex(makers);
   const begun = firstWriteIndices(versions, last);
   let first: ValueObservation | undefined;
-  for (const sight of versions.sights) {
-    const { act } = sight;
-    if (act === last || !isBefore(act, last) || isSameValue(sight.saw, saw)) continue;
+  for (const sight of versions.observations) {
+    const { operation } = sight;
+    if (operation === last || !isBefore(operation, last) || isSameValue(sight.observedValue, observedValue))
+      continue;
     // The other value was observed, or first written, after all writes of `saw` had ended.
-    const isLater = made < act.op || made < (begun.get(textOf(sight.saw)) ?? -1);
-    if (isLater && (first === undefined || act.end > first.act.end)) first = sight;
+    const isLater = made < operation.op || made < (begun.get(canonicalText(sight.observedValue)) ?? -1);
+    if (isLater && (first === undefined || operation.end > first.operation.end)) first = sight;
   }
   if (first === undefined) return undefined;
-  const changes = versions.changes.map((change) => change.act);
-  const others = possibleWriters(first.saw, versions, last);
-  const isQuiet = first.act.f !== 'cas' && !isInProgress(changes, first.act, last);
-  const [seen, back] = [displayValue(first.saw), displayValue(saw)];
-  const when = `${displayValue(first.saw)} was seen by ${describeProcess(first.act)}, before this operation began.`;
+  const changes = versions.changes.map((change) => change.operation);
+  const others = possibleWriters(first.observedValue, versions, last);
+  const isQuiet = first.operation.f !== 'cas' && !isInProgress(changes, first.operation, last);
+  const [seen, back] = [displayValue(first.observedValue), displayValue(observedValue)];
+  const when = `${displayValue(first.observedValue)} was seen by ${describeProcess(first.operation)}, before this operation began.`;
   if (isQuiet && makers.length === 1 && others.length === 1) {
     return {
       pattern: 'stale read',
@@ -215,7 +221,7 @@ function explainReappearingValue(
     };
   }
   const over =
-    made < first.act.op
+    made < first.operation.op
       ? makers.length === 0
         ? `${seen} had already been read, and no operation wrote ${back} again, so no later operation can see it.`
         : `${seen} was read after ${makers.length === 1 ? 'the only write' : 'every write'} of ${back} had completed, so no later operation can see ${back}.`
@@ -231,49 +237,51 @@ function firstWriteIndices(
   last: ObservedOperation,
 ): ReadonlyMap<string, number> {
   const begun = new Map<string, number>();
-  for (const { act, to } of changes) {
-    const value = textOf(to);
-    if (mayTakeEffect(act) && act.op < last.end && !begun.has(value)) begun.set(value, act.op);
+  for (const { operation, newValue } of changes) {
+    const value = canonicalText(newValue);
+    if (mayTakeEffect(operation) && operation.op < last.end && !begun.has(value))
+      begun.set(value, operation.op);
   }
   if (initial === undefined) return new Map();
-  begun.delete(textOf(initial));
+  begun.delete(canonicalText(initial));
   return begun;
 }
 
 /** Detects that a compare-and-set had already replaced the observed value, which was present only once. */
 function explainDoubleReplacement(
-  { act: last, saw }: ValueObservation,
+  { operation: last, observedValue }: ValueObservation,
   versions: Versions,
 ): ViolationText | undefined {
-  if (!hasSingleOrigin(saw, versions, last)) return undefined;
-  const other = versions.sights.find(
-    ({ act, saw: found }) =>
-      act !== last &&
-      act.end < last.end &&
-      act.f === 'cas' &&
-      isSameValue(found, saw) &&
-      !isSameValue(valueWrittenBy(act, versions), saw) &&
-      (isBefore(act, last) || (last.f === 'cas' && !isSameValue(valueWrittenBy(last, versions), saw))),
+  if (!hasSingleOrigin(observedValue, versions, last)) return undefined;
+  const other = versions.observations.find(
+    ({ operation, observedValue: found }) =>
+      operation !== last &&
+      operation.end < last.end &&
+      operation.f === 'cas' &&
+      isSameValue(found, observedValue) &&
+      !isSameValue(valueWrittenBy(operation, versions), observedValue) &&
+      (isBefore(operation, last) ||
+        (last.f === 'cas' && !isSameValue(valueWrittenBy(last, versions), observedValue))),
   );
   if (other === undefined) return undefined;
   if (last.f !== 'cas') {
     return {
       pattern: 'stale read',
       sentences: [
-        `${displayValue(saw)} was stored only once, and had been replaced by ${describeOperation(other.act)}, ${describeAcknowledgement(other.act, last)}.`,
+        `${displayValue(observedValue)} was stored only once, and had been replaced by ${describeOperation(other.operation)}, ${describeAcknowledgement(other.operation, last)}.`,
       ],
     };
   }
   return {
     pattern: 'lost update',
     sentences: [
-      `${displayValue(saw)} was also found by ${describeOperation(other.act)}. It was stored only once, and the first of the two operations replaced it, so one update is lost.`,
+      `${displayValue(observedValue)} was also found by ${describeOperation(other.operation)}. It was stored only once, and the first of the two operations replaced it, so one update is lost.`,
     ],
   };
 }
 
 function valueWrittenBy(act: ObservedOperation, { changes }: Versions): Json {
-  return changes.find((change) => change.act === act)!.to;
+  return changes.find((change) => change.operation === act)!.newValue;
 }
 
 /** Returns whether `value` has exactly one origin: a single write, or the initial state. */
@@ -283,16 +291,23 @@ function hasSingleOrigin(value: Json, versions: Versions, last: ObservedOperatio
 }
 
 /** Detects two values that were observed in both orders. */
-function explainDisagreement({ act: last }: ValueObservation, versions: Versions): ViolationText | undefined {
+function explainDisagreement(
+  { operation: last }: ValueObservation,
+  versions: Versions,
+): ViolationText | undefined {
   // Limit the search to recent observations, because all pairs are compared.
-  const some = versions.sights
-    .filter(({ act }) => act.end <= last.end)
+  const some = versions.observations
+    .filter(({ operation }) => operation.end <= last.end)
     .slice(-MAX_OBSERVATIONS)
-    .filter(({ saw }) => hasSingleOrigin(saw, versions, last));
+    .filter(({ observedValue }) => hasSingleOrigin(observedValue, versions, last));
   for (const first of some) {
     for (const second of some) {
-      if (isSameValue(first.saw, second.saw) || !isBefore(first.act, second.act)) continue;
-      for (const [a, b] of observationPairs(some, second.saw, first.saw)) {
+      if (
+        isSameValue(first.observedValue, second.observedValue) ||
+        !isBefore(first.operation, second.operation)
+      )
+        continue;
+      for (const [a, b] of observationPairs(some, second.observedValue, first.observedValue)) {
         return { pattern: 'disagreement', sentences: [ordersText([first, second], [a, b])] };
       }
     }
@@ -307,10 +322,10 @@ function* observationPairs(
   first: Json,
   second: Json,
 ): Iterable<readonly [ValueObservation, ValueObservation]> {
-  const later = sights.filter(({ saw }) => isSameValue(saw, second));
+  const later = sights.filter(({ observedValue }) => isSameValue(observedValue, second));
   for (const a of sights) {
-    if (!isSameValue(a.saw, first)) continue;
-    const b = later.find(({ act }) => isBefore(a.act, act));
+    if (!isSameValue(a.observedValue, first)) continue;
+    const b = later.find(({ operation }) => isBefore(a.operation, operation));
     if (b !== undefined) yield [a, b];
   }
 }
@@ -320,7 +335,7 @@ function ordersText(
   other: readonly [ValueObservation, ValueObservation],
 ): string {
   const text = ([a, b]: readonly [ValueObservation, ValueObservation]): string =>
-    `process ${a.act.process} saw ${displayValue(a.saw)} (op ${a.act.op}) before process ${b.act.process} saw ${displayValue(b.saw)} (op ${b.act.op})`;
+    `process ${a.operation.process} saw ${displayValue(a.observedValue)} (op ${a.operation.op}) before process ${b.operation.process} saw ${displayValue(b.observedValue)} (op ${b.operation.op})`;
   return `Two contradictory orders were seen: ${text(one)}, and ${text(other)}. Neither value was written more than once.`;
 }
 
@@ -331,17 +346,19 @@ export function explainMismatch(
   versions: Versions,
 ): ViolationText | undefined {
   const others = versions.changes.filter(
-    ({ to, act }) => !isSameValue(to, expected) && mayTakeEffect(act) && act !== last,
+    ({ newValue, operation }) =>
+      !isSameValue(newValue, expected) && mayTakeEffect(operation) && operation !== last,
   );
-  const isThere = (from: number): boolean => others.every(({ act }) => act.end < from || act.op > last.end);
+  const isThere = (from: number): boolean =>
+    others.every(({ operation }) => operation.end < from || operation.op > last.end);
   const writers = versions.changes.filter(
     (change): change is ValueChange =>
-      isSameValue(change.to, expected) &&
-      change.act.outcome === 'ok' &&
-      isBefore(change.act, last) &&
-      isThere(change.act.op),
+      isSameValue(change.newValue, expected) &&
+      change.operation.outcome === 'ok' &&
+      isBefore(change.operation, last) &&
+      isThere(change.operation.op),
   );
-  const writer = lastToEnd(writers.map(({ act }) => act));
+  const writer = lastCompleted(writers.map(({ operation }) => operation));
   if (writer !== undefined) {
     return {
       pattern: 'wrong mismatch',

@@ -1,7 +1,7 @@
 /** Explains impossible reads of an append-only sequence, such as a log or an appended string. */
 import type { Json } from '../../history/op.ts';
-import { isBefore, lastToEnd, mayTakeEffect, type ObservedOperation } from './operation.ts';
-import { impossibleOrigin } from './origin.ts';
+import { isBefore, lastCompleted, mayTakeEffect, type ObservedOperation } from './operation.ts';
+import { explainImpossibleOrigin } from './origin.ts';
 import {
   describeAcknowledgement,
   formatTimes,
@@ -10,7 +10,7 @@ import {
   describeOperation,
   type ViolationText,
 } from './phrases.ts';
-import { isSameValue, displayValue, textOf } from './value.ts';
+import { isSameValue, displayValue, canonicalText } from './value.ts';
 
 export interface Sequence {
   /** The elements that a read returned. */
@@ -22,20 +22,20 @@ export interface Sequence {
 export interface AppendHistory {
   readonly last: ObservedOperation;
   /** All append operations. The `value` of each is the appended element. */
-  readonly adders: readonly ObservedOperation[];
+  readonly appends: readonly ObservedOperation[];
   /** All operations that may have replaced the whole sequence. */
   readonly resets: readonly ObservedOperation[];
   /** Returns the sequence that `act` read, or undefined if `act` is not a read. */
-  seen(act: ObservedOperation): Sequence | undefined;
-  readonly acts: readonly ObservedOperation[];
+  sequenceReadBy(act: ObservedOperation): Sequence | undefined;
+  readonly operations: readonly ObservedOperation[];
   /** Returns the position of an appended element, if the append reported one. */
   positionOf?(adder: ObservedOperation): number | undefined;
   /** Returns a sentence if an append that the last read lacks is lost and not only late. */
-  lossOf?(adder: ObservedOperation): string | undefined;
+  describeLoss?(adder: ObservedOperation): string | undefined;
 }
 
 export function explainSequence(growth: AppendHistory): ViolationText | undefined {
-  const seen = growth.seen(growth.last);
+  const seen = growth.sequenceReadBy(growth.last);
   if (seen === undefined) return undefined;
   return (
     explainUnappendedElement(seen, growth) ??
@@ -49,20 +49,20 @@ export function explainSequence(growth: AppendHistory): ViolationText | undefine
 /** Detects an element that was never appended, was appended only later, or whose append failed. */
 function explainUnappendedElement(
   { pieces }: Sequence,
-  { last, adders }: AppendHistory,
+  { last, appends }: AppendHistory,
 ): ViolationText | undefined {
-  const byPiece = groupByValue(adders);
+  const byPiece = groupByValue(appends);
   for (const piece of pieces) {
-    const origin = impossibleOrigin(byPiece.get(textOf(piece)) ?? [], last, {
+    const origin = explainImpossibleOrigin(byPiece.get(canonicalText(piece)) ?? [], last, {
       verb: 'appended',
       noun: 'value',
-      never: () => ({
+      explainNeverAdded: () => ({
         pattern: 'phantom value',
         sentences: [
           `No operation ever appended ${displayValue(piece)} to it.`,
           ...typeHint(
             piece,
-            adders.filter(mayTakeEffect).map(({ value }) => value),
+            appends.filter(mayTakeEffect).map(({ value }) => value),
           ),
         ],
       }),
@@ -74,13 +74,13 @@ function explainUnappendedElement(
 
 function explainDuplicateAppend(
   { pieces }: Sequence,
-  { last, adders }: AppendHistory,
+  { last, appends: adders }: AppendHistory,
 ): ViolationText | undefined {
   const held = new Map<string, number>();
-  for (const piece of pieces) held.set(textOf(piece), (held.get(textOf(piece)) ?? 0) + 1);
+  for (const piece of pieces) held.set(canonicalText(piece), (held.get(canonicalText(piece)) ?? 0) + 1);
   const asked = groupByValue(adders.filter((act) => mayTakeEffect(act) && act.op < last.end));
   for (const piece of pieces) {
-    const [count, appends] = [held.get(textOf(piece))!, asked.get(textOf(piece)) ?? []];
+    const [count, appends] = [held.get(canonicalText(piece))!, asked.get(canonicalText(piece)) ?? []];
     if (count <= appends.length) continue;
     const bound = appends.every((act) => act.end < last.end) ? '' : 'at most ';
     const sentence = `The result contains ${displayValue(piece)} ${formatTimes(count)}, but it had been appended ${bound}${formatTimes(appends.length)}.`;
@@ -91,28 +91,31 @@ function explainDuplicateAppend(
 
 /** Detects a missing element whose append was acknowledged before the read began. */
 function explainMissingAppend({ pieces, from }: Sequence, growth: AppendHistory): ViolationText | undefined {
-  const { last, adders } = growth;
-  const held = new Set(pieces.map(textOf));
+  const { last, appends } = growth;
+  const held = new Set(pieces.map(canonicalText));
   // A read from an offset need not contain an element, unless the append reported a position in that range.
   const isAsked = (act: ObservedOperation): boolean => from === 0 || (growth.positionOf?.(act) ?? -1) >= from;
-  const lost = lastToEnd(
-    adders.filter(
+  const lost = lastCompleted(
+    appends.filter(
       (act) =>
         act.outcome === 'ok' &&
         isBefore(act, last) &&
         isAsked(act) &&
-        !held.has(textOf(act.value)) &&
+        !held.has(canonicalText(act.value)) &&
         cannotBeOverwrittenSince(act, growth),
     ),
   );
   if (lost === undefined) return undefined;
-  const loss = growth.lossOf?.(lost);
+  const loss = growth.describeLoss?.(lost);
   // If the same value was appended more than once, a later read may show another copy instead of the missing one.
-  const isUnique = adders.every(
+  const isUnique = appends.every(
     (act) => act === lost || !mayTakeEffect(act) || !isSameValue(act.value, lost.value),
   );
   const isLate =
-    isUnique && growth.acts.some((act) => isBefore(last, act) && containsPiece(growth.seen(act), lost.value));
+    isUnique &&
+    growth.operations.some(
+      (act) => isBefore(last, act) && containsPiece(growth.sequenceReadBy(act), lost.value),
+    );
   return missedAppend(lost, last, loss, isLate);
 }
 
@@ -145,14 +148,14 @@ function cannotBeOverwrittenSince(act: ObservedOperation, { last, resets }: Appe
 }
 
 /** Detects an element that precedes another element that was appended earlier. */
-function explainWrongOrder({ pieces }: Sequence, { adders }: AppendHistory): ViolationText | undefined {
+function explainWrongOrder({ pieces }: Sequence, { appends }: AppendHistory): ViolationText | undefined {
   const once = new Map(
-    [...groupByValue(adders)].flatMap(([text, all]) => (all.length === 1 ? [[text, all[0]!] as const] : [])),
+    [...groupByValue(appends)].flatMap(([text, all]) => (all.length === 1 ? [[text, all[0]!] as const] : [])),
   );
   // The last-invoked append among the elements so far. No later element's append may have ended before that invocation.
   let newest: ObservedOperation | undefined;
   for (const piece of pieces) {
-    const act = once.get(textOf(piece));
+    const act = once.get(canonicalText(piece));
     if (act === undefined) continue;
     if (newest !== undefined && isBefore(act, newest)) {
       return {
@@ -169,10 +172,10 @@ function explainWrongOrder({ pieces }: Sequence, { adders }: AppendHistory): Vio
 
 /** Detects two reads that disagree at a position, or a later read that is shorter than an earlier one. */
 function explainDivergentReads(seen: Sequence, growth: AppendHistory): ViolationText | undefined {
-  const { last, acts, resets } = growth;
+  const { last, operations, resets } = growth;
   if (resets.some(mayTakeEffect)) return undefined;
-  for (const act of acts.toReversed()) {
-    const other = act === last || act.op > last.end ? undefined : growth.seen(act);
+  for (const act of operations.toReversed()) {
+    const other = act === last || act.op > last.end ? undefined : growth.sequenceReadBy(act);
     if (other === undefined) continue;
     const start = Math.max(seen.from, other.from);
     const end = Math.min(seen.from + seen.pieces.length, other.from + other.pieces.length);
@@ -200,7 +203,7 @@ function groupByValue(
 ): ReadonlyMap<string, readonly ObservedOperation[]> {
   const groups = new Map<string, ObservedOperation[]>();
   for (const act of adders) {
-    const text = textOf(act.value);
+    const text = canonicalText(act.value);
     const group = groups.get(text);
     if (group === undefined) groups.set(text, [act]);
     else group.push(act);

@@ -2,8 +2,8 @@
 import { isList } from '../../history/json.ts';
 import type { Json } from '../../history/op.ts';
 import type { ViolationInput } from './object-context.ts';
-import { isBefore, lastToEnd, mayTakeEffect, type ObservedOperation } from './operation.ts';
-import { impossibleOrigin } from './origin.ts';
+import { isBefore, lastCompleted, mayTakeEffect, type ObservedOperation } from './operation.ts';
+import { explainImpossibleOrigin } from './origin.ts';
 import {
   describeAcknowledgement,
   formatTimes,
@@ -12,33 +12,34 @@ import {
   describeOperation,
   type ViolationText,
 } from './phrases.ts';
-import { isSameValue, formatValueList, displayValue, textOf } from './value.ts';
+import { isSameValue, formatValueList, displayValue, canonicalText } from './value.ts';
 
-export function explainSet({ last, acts }: ViolationInput): ViolationText | undefined {
+export function explainSet({ last, operations }: ViolationInput): ViolationText | undefined {
   if (last.f === 'contains') {
     return last.result === true
-      ? explainUnexpectedElement([last.value], last, acts)
-      : explainMissingElement(new Set(), last, acts, [last.value]);
+      ? explainUnexpectedElement([last.value], last, operations)
+      : explainMissingElement(new Set(), last, operations, [last.value]);
   }
   if (last.f !== 'read') return undefined;
   const elements = isList(last.result) ? last.result : last.result === null ? [] : undefined;
   if (elements === undefined)
     return { pattern: 'no set', sentences: ['The result is not a list of elements.'] };
-  const held = new Set(elements.map(textOf));
+  const held = new Set(elements.map(canonicalText));
   return (
     explainDuplicateElement(elements) ??
-    explainUnexpectedElement(elements, last, acts) ??
-    explainMissingElement(held, last, acts) ??
-    explainIncomparableReads(held, last, acts)
+    explainUnexpectedElement(elements, last, operations) ??
+    explainMissingElement(held, last, operations) ??
+    explainIncomparableReads(held, last, operations)
   );
 }
 
 function explainDuplicateElement(elements: readonly Json[]): ViolationText | undefined {
   const counts = new Map<string, number>();
-  for (const element of elements) counts.set(textOf(element), (counts.get(textOf(element)) ?? 0) + 1);
-  const twice = elements.find((element) => counts.get(textOf(element))! > 1);
+  for (const element of elements)
+    counts.set(canonicalText(element), (counts.get(canonicalText(element)) ?? 0) + 1);
+  const twice = elements.find((element) => counts.get(canonicalText(element))! > 1);
   if (twice === undefined) return undefined;
-  const sentence = `The result contains ${displayValue(twice)} ${formatTimes(counts.get(textOf(twice))!)}, but a set cannot contain duplicates.`;
+  const sentence = `The result contains ${displayValue(twice)} ${formatTimes(counts.get(canonicalText(twice))!)}, but a set cannot contain duplicates.`;
   return { pattern: 'duplicate element', sentences: [sentence] };
 }
 
@@ -51,18 +52,18 @@ function explainUnexpectedElement(
   const byElement = changesOf(acts);
   const added = acts.filter((act) => act.f === 'add' && mayTakeEffect(act)).map(({ value }) => value);
   for (const element of elements) {
-    const { adds = [], removes = [] } = byElement.get(textOf(element)) ?? {};
-    const origin = impossibleOrigin(adds, last, {
+    const { adds = [], removes = [] } = byElement.get(canonicalText(element)) ?? {};
+    const origin = explainImpossibleOrigin(adds, last, {
       verb: 'added',
       noun: 'element',
-      never: () => ({
+      explainNeverAdded: () => ({
         pattern: 'phantom element',
         sentences: [`${displayValue(element)} was never added.`, ...typeHint(element, added)],
       }),
     });
     if (origin !== undefined) return origin;
     const may = adds.filter((act) => act.op < last.end && mayTakeEffect(act));
-    const gone = lastToEnd(
+    const gone = lastCompleted(
       removes.filter(
         (act) => act.outcome === 'ok' && isBefore(act, last) && may.every((add) => isBefore(add, act)),
       ),
@@ -89,9 +90,12 @@ function explainMissingElement(
   const missing: ObservedOperation[] = [];
   for (const { adds, removes } of changesOf(acts).values()) {
     const { value } = (adds[0] ?? removes[0])!;
-    if (held.has(textOf(value)) || (asked !== undefined && !asked.some((one) => isSameValue(one, value))))
+    if (
+      held.has(canonicalText(value)) ||
+      (asked !== undefined && !asked.some((one) => isSameValue(one, value)))
+    )
       continue;
-    const sure = lastToEnd(
+    const sure = lastCompleted(
       adds.filter(
         (act) =>
           act.outcome === 'ok' &&
@@ -101,7 +105,7 @@ function explainMissingElement(
     );
     if (sure !== undefined) missing.push(sure);
   }
-  const act = lastToEnd(missing);
+  const act = lastCompleted(missing);
   if (act !== undefined) {
     const others =
       missing.length > 1
@@ -143,9 +147,9 @@ function explainVanishedElement(
     if (!isBefore(act, last)) continue;
     const seen = elementsSeenBy(act).find(
       (element) =>
-        !held.has(textOf(element)) &&
+        !held.has(canonicalText(element)) &&
         (asked === undefined || asked.some((one) => isSameValue(one, element))) &&
-        (byElement.get(textOf(element))?.removes ?? []).every(
+        (byElement.get(canonicalText(element))?.removes ?? []).every(
           (remove) => !mayTakeEffect(remove) || isBefore(remove, act) || remove.op > last.end,
         ),
     );
@@ -170,9 +174,9 @@ function explainIncomparableReads(
   for (const act of acts.toReversed()) {
     if (act === last || act.op > last.end || act.f !== 'read' || act.outcome !== 'ok') continue;
     const theirs = elementsSeenBy(act);
-    const other = new Set(theirs.map(textOf));
-    const onlyThere = theirs.find((element) => !held.has(textOf(element)));
-    const onlyHere = elementsSeenBy(last).find((element) => !other.has(textOf(element)));
+    const other = new Set(theirs.map(canonicalText));
+    const onlyThere = theirs.find((element) => !held.has(canonicalText(element)));
+    const onlyHere = elementsSeenBy(last).find((element) => !other.has(canonicalText(element)));
     if (onlyThere === undefined || onlyHere === undefined) continue;
     return {
       pattern: 'disagreement',
@@ -203,7 +207,7 @@ function changesOf(acts: readonly ObservedOperation[]): ReadonlyMap<string, Elem
   const changes = new Map<string, ElementChanges>();
   for (const act of acts) {
     if (act.f !== 'add' && act.f !== 'remove') continue;
-    const text = textOf(act.value);
+    const text = canonicalText(act.value);
     let one = changes.get(text);
     if (one === undefined) changes.set(text, (one = { adds: [], removes: [] }));
     (act.f === 'add' ? one.adds : one.removes).push(act);

@@ -1,7 +1,7 @@
 /** Explains an impossible read of a string by the last operation that could have changed it, or by an earlier read. */
 import type { Json } from '../../history/op.ts';
 import type { ViolationInput } from './object-context.ts';
-import { isBefore, lastToEnd, mayTakeEffect, type ObservedOperation } from './operation.ts';
+import { isBefore, lastCompleted, mayTakeEffect, type ObservedOperation } from './operation.ts';
 import {
   describeAcknowledgement,
   describeProcess,
@@ -14,14 +14,14 @@ import { valueObservedBy } from './versions.ts';
 /** `changes` are all operations that may have changed the string. `resets` are those that replace the whole string. */
 export function explainSettledValue(
   saw: Json,
-  { last, acts }: ViolationInput,
+  { last, operations }: ViolationInput,
   changes: readonly ObservedOperation[],
   resets: readonly ObservedOperation[],
 ): ViolationText | undefined {
   return (
-    explainByEarlierRead(saw, last, acts, changes) ??
-    explainByLastChange(saw, last, lastToEnd(settledWrites(changes, last))) ??
-    explainByLastOverwrite(saw, last, lastToEnd(settledWrites(resets, last)))
+    explainByEarlierRead(saw, last, operations, changes) ??
+    explainByLastChange(saw, last, lastCompleted(settledWrites(changes, last))) ??
+    explainByLastOverwrite(saw, last, lastCompleted(settledWrites(resets, last)))
   );
 }
 

@@ -14,7 +14,7 @@ const MAX_STATUS_AGE_NS = 1e9;
 export interface FaultContext {
   readonly sentences: readonly string[];
   /** Whether a node that responded claimed to be leader while another node claimed to lead a later term. */
-  readonly isSplit: boolean;
+  readonly isSplitBrain: boolean;
 }
 
 export function faultContextOf(
@@ -31,18 +31,23 @@ export function faultContextOf(
     answeredBy: last.node ?? undefined,
     nodes,
   });
-  const split = leaderRole === undefined ? undefined : splitAt(until, nodes, scene, leaderRole);
-  return { sentences: [...faults, ...(split === undefined ? [] : [split])], isSplit: split !== undefined };
+  const split = leaderRole === undefined ? undefined : describeSplitBrain(until, nodes, scene, leaderRole);
+  return {
+    sentences: [...faults, ...(split === undefined ? [] : [split])],
+    isSplitBrain: split !== undefined,
+  };
 }
 
 /** Describes two simultaneous leaders with different terms, if the stale leader is among `nodes`. */
-function splitAt(
+function describeSplitBrain(
   time: number,
   nodes: readonly string[],
   scene: ViolationContext,
   role: string,
 ): string | undefined {
-  const leading = [...scene.beliefsAt(time, MAX_STATUS_AGE_NS)].filter(([, belief]) => belief.role === role);
+  const leading = [...scene.reportedRolesAt(time, MAX_STATUS_AGE_NS)].filter(
+    ([, belief]) => belief.role === role,
+  );
   const [newest, ...older] = leading.sort(([, a], [, b]) => b.term - a.term);
   const stale = older.find(([node, { term }]) => nodes.includes(node) && term < newest![1].term);
   if (newest === undefined || stale === undefined) return undefined;

@@ -1,6 +1,6 @@
 /** Explains reads of appended strings by splitting them into the pieces that were appended. */
 import type { Json } from '../../history/op.ts';
-import { isBefore, lastToEnd, mayTakeEffect, type ObservedOperation } from './operation.ts';
+import { isBefore, lastCompleted, mayTakeEffect, type ObservedOperation } from './operation.ts';
 import { lostWriteSentence } from './lost-write.ts';
 import type { ViolationText } from './phrases.ts';
 import { missedAppend, explainSequence, type Sequence } from './sequences.ts';
@@ -11,26 +11,29 @@ import { valueObservedBy } from './versions.ts';
 
 /** Explains why the operation `last` cannot have read the string `saw`. */
 export function explainText(saw: string, subject: ViolationInput): ViolationText | undefined {
-  const { last, acts, about } = subject;
-  const adders = acts.filter(
+  const { last, operations, context } = subject;
+  const adders = operations.filter(
     ({ f, value }) => (f === 'append' || f === 'put') && typeof value === 'string' && value !== '',
   );
-  const resets = acts.filter(
+  const resets = operations.filter(
     ({ f, outcome }) => (f === 'put' || f === 'delete' || f === 'cas') && outcome !== 'mismatch',
   );
   const pieces = new Set(adders.map(({ value }) => value as string));
   const lossOf = (write: ObservedOperation): string | undefined => {
     const hasWrite = (text: Json): boolean =>
       typeof text === 'string' && text.includes(write.value as string);
-    const sights = acts.flatMap((act) => {
+    const sights = operations.flatMap((act) => {
       const text = act === last ? saw : valueObservedBy(act);
-      return text === undefined ? [] : [{ act, saw: text }];
+      return text === undefined ? [] : [{ operation: act, observedValue: text }];
     });
-    return lostWriteSentence({ write, last, sights, hasWrite, lacksWrite: (text) => !hasWrite(text) }, about);
+    return lostWriteSentence(
+      { write, last, observations: sights, hasWrite, lacksWrite: (text) => !hasWrite(text) },
+      context,
+    );
   };
   // Split the string only if all its text came from known writes: a compare-and-set or an initial value adds other
   // text.
-  if (!resets.some(({ f }) => f === 'cas') && (about.initial ?? '') === '') {
+  if (!resets.some(({ f }) => f === 'cas') && (context.initial ?? '') === '') {
     const parts = decomposeText(saw, pieces);
     if ('rest' in parts) return explainUnwrittenText(saw, parts.rest);
     const seen = (act: ObservedOperation): Sequence | undefined => {
@@ -38,7 +41,14 @@ export function explainText(saw: string, subject: ViolationInput): ViolationText
       const found = typeof text === 'string' ? decomposeText(text, pieces) : undefined;
       return found !== undefined && 'only' in found ? { pieces: found.only, from: 0 } : undefined;
     };
-    const finding = explainSequence({ last, adders, resets, acts, seen, lossOf });
+    const finding = explainSequence({
+      last,
+      appends: adders,
+      resets,
+      operations,
+      sequenceReadBy: seen,
+      describeLoss: lossOf,
+    });
     if (finding !== undefined) return finding;
   }
   const changes = [...new Set([...adders, ...resets])];
@@ -53,7 +63,7 @@ function findMissingWrite(
   adders: readonly ObservedOperation[],
   resets: readonly ObservedOperation[],
 ): ObservedOperation | undefined {
-  return lastToEnd(
+  return lastCompleted(
     adders.filter(
       (act) =>
         act.outcome === 'ok' &&

@@ -24,26 +24,34 @@ interface AccessesByRegister {
 
 /** `initialOf` returns a register's initial value, or undefined if that is unknown. */
 export function explainTransaction(
-  { last, acts, about }: ViolationInput,
+  { last, operations, context }: ViolationInput,
   initialOf: (register: string) => Json | undefined,
 ): ViolationText | undefined {
-  const all = new Map(acts.map((act) => [act, accessesOf(act)]));
+  const all = new Map(operations.map((act) => [act, accessesOf(act)]));
   const { reads, inconsistentRead } = all.get(last)!;
   if (inconsistentRead !== undefined) {
     const sentence = `The transaction wrote ${displayValue(inconsistentRead.wrote)} to ${displayValue(inconsistentRead.register)}, and then read ${displayValue(inconsistentRead.saw)} from it.`;
     return { pattern: 'own write not seen', sentences: [sentence] };
   }
   const versionsOf = (register: string): Versions => ({
-    changes: acts.flatMap((act) => valueIn(all.get(act)!.writes, register).map((to) => ({ act, to }))),
-    sights: acts.flatMap((act) =>
-      act.outcome === 'ok' ? valueIn(all.get(act)!.reads, register).map((saw) => ({ act, saw })) : [],
+    changes: operations.flatMap((act) =>
+      valueIn(all.get(act)!.writes, register).map((to) => ({ operation: act, newValue: to })),
+    ),
+    observations: operations.flatMap((act) =>
+      act.outcome === 'ok'
+        ? valueIn(all.get(act)!.reads, register).map((saw) => ({ operation: act, observedValue: saw }))
+        : [],
     ),
     initial: initialOf(register),
   });
   // Try null reads last, because null can also mean that the register was not read.
   const seen = [...reads].sort(([, a], [, b]) => Number(a === null) - Number(b === null));
   for (const [register, saw] of seen) {
-    const finding = explainObservation({ act: last, saw }, versionsOf(register), about);
+    const finding = explainObservation(
+      { operation: last, observedValue: saw },
+      versionsOf(register),
+      context,
+    );
     if (finding === undefined) continue;
     const [first, ...rest] = finding.sentences;
     return {
@@ -67,14 +75,14 @@ function explainFracturedRead(
     const [maker] = makers;
     if (makers.length !== 1 || versions.initial === undefined || isSameValue(saw, versions.initial)) continue;
     for (const [other, found] of seen) {
-      const [wrote] = valueIn(all.get(maker!.act)!.writes, other);
+      const [wrote] = valueIn(all.get(maker!.operation)!.writes, other);
       if (other === register || wrote === undefined || isSameValue(wrote, found)) continue;
-      const older = possibleWriters(found, versionsOf(other), last).map(({ act }) => act);
-      if (latestCompletionIndex(older) >= maker!.act.op) continue;
+      const older = possibleWriters(found, versionsOf(other), last).map(({ operation }) => operation);
+      if (latestCompletionIndex(older) >= maker!.operation.op) continue;
       return {
         pattern: 'fractured read',
         sentences: [
-          `It saw only part of ${describeOperation(maker!.act)}, which wrote ${displayValue(saw)} to ${displayValue(register)} and ${displayValue(wrote)} to ${displayValue(other)}: from ${displayValue(other)} it read an older value (${displayValue(found)}).`,
+          `It saw only part of ${describeOperation(maker!.operation)}, which wrote ${displayValue(saw)} to ${displayValue(register)} and ${displayValue(wrote)} to ${displayValue(other)}: from ${displayValue(other)} it read an older value (${displayValue(found)}).`,
         ],
       };
     }
@@ -98,7 +106,7 @@ function accessesOf({ f, key, value, result, outcome }: ObservedOperation): Acce
     } else if (!isSameValue(wrote, saw)) inconsistentRead ??= { register, wrote, saw };
   };
   const isAnswered = outcome === 'ok';
-  const steps = (isAnswered ? accessesIn(result) : undefined) ?? accessesIn(value);
+  const steps = (isAnswered ? parseAccessSteps(result) : undefined) ?? parseAccessSteps(value);
   if (key !== undefined && f === 'read') read(key, result);
   else if (key !== undefined && f === 'write') writes.set(key, value);
   else {
@@ -112,7 +120,7 @@ function accessesOf({ f, key, value, result, outcome }: ObservedOperation): Acce
 }
 
 /** Returns the steps of a transaction that only reads and writes, or undefined for any other value. */
-function accessesIn(value: Json): readonly Step[] | undefined {
+function parseAccessSteps(value: Json): readonly Step[] | undefined {
   const steps = stepsOf(value);
   return steps?.every(({ f }) => f === 'read' || f === 'write') ? steps : undefined;
 }

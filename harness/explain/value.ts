@@ -6,17 +6,17 @@ import type { Json } from '../../history/op.ts';
 const MAX_VALUE_LENGTH = 80;
 
 /** Returns a canonical string for a value, independent of property order. */
-export function textOf(value: Json): string {
+export function canonicalText(value: Json): string {
   if (typeof value !== 'object' || value === null) return JSON.stringify(value);
-  if (Array.isArray(value)) return `[${(value as readonly Json[]).map(textOf).join(',')}]`;
+  if (Array.isArray(value)) return `[${(value as readonly Json[]).map(canonicalText).join(',')}]`;
   const names = Object.entries(value as { readonly [name: string]: Json }).sort(([a], [b]) =>
     a < b ? -1 : 1,
   );
-  return `{${names.map(([name, held]) => `${JSON.stringify(name)}:${textOf(held)}`).join(',')}}`;
+  return `{${names.map(([name, held]) => `${JSON.stringify(name)}:${canonicalText(held)}`).join(',')}}`;
 }
 
 export function isSameValue(a: Json, b: Json): boolean {
-  return a === b || (typeof a === 'object' && typeof b === 'object' && textOf(a) === textOf(b));
+  return a === b || (typeof a === 'object' && typeof b === 'object' && canonicalText(a) === canonicalText(b));
 }
 
 /** Returns whether two values differ only in type: `5` and `"5"`, `:a` and `"a"`. */
@@ -27,7 +27,7 @@ export function differsOnlyInType(a: Json, b: Json): boolean {
 function untypedText(value: Json): string {
   if (Array.isArray(value)) return `[${(value as readonly Json[]).map(untypedText).join(',')}]`;
   const word = unwrapTag(value, '#keyword') ?? value;
-  return typeof word === 'object' ? textOf(word) : String(word).trim();
+  return typeof word === 'object' ? canonicalText(word) : String(word).trim();
 }
 
 /** Formats a value for a sentence, truncated if long. EDN values that JSON lacks use EDN syntax. */
@@ -45,7 +45,7 @@ export function formatValueList(values: readonly Json[]): string {
 }
 
 /** Names the type of a value, such as `a number`. */
-export function kindOf(value: Json): string {
+export function describeType(value: Json): string {
   if (unwrapTag(value, '#keyword') !== undefined) return 'a keyword';
   if (typeof value === 'object') return isList(value) ? 'a list' : 'an object';
   return typeof value === 'string' ? 'a string' : `a ${typeof value}`;

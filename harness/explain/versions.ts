@@ -4,21 +4,21 @@ import type { Json } from '../../history/op.ts';
 import { mayTakeEffect, type ObservedOperation } from './operation.ts';
 import { isSameValue } from './value.ts';
 
-/** An operation that set, or tried to set, the object to `to`. */
+/** An operation that set, or tried to set, the object to `newValue`. */
 export interface ValueChange {
-  readonly act: ObservedOperation;
-  readonly to: Json;
+  readonly operation: ObservedOperation;
+  readonly newValue: Json;
 }
 
-/** An operation that observed the value `saw`. */
+/** An operation that observed the value `observedValue`. */
 export interface ValueObservation {
-  readonly act: ObservedOperation;
-  readonly saw: Json;
+  readonly operation: ObservedOperation;
+  readonly observedValue: Json;
 }
 
 export interface Versions {
   readonly changes: readonly ValueChange[];
-  readonly sights: readonly ValueObservation[];
+  readonly observations: readonly ValueObservation[];
   readonly initial: Json | undefined;
 }
 
@@ -26,11 +26,11 @@ export function versionsOf(acts: readonly ObservedOperation[], initial: Json | u
   return {
     changes: acts.flatMap((act) => {
       const to = valueWrittenBy(act);
-      return to === undefined ? [] : [{ act, to }];
+      return to === undefined ? [] : [{ operation: act, newValue: to }];
     }),
-    sights: acts.flatMap((act) => {
+    observations: acts.flatMap((act) => {
       const saw = valueObservedBy(act);
-      return saw === undefined ? [] : [{ act, saw }];
+      return saw === undefined ? [] : [{ operation: act, observedValue: saw }];
     }),
     initial,
   };
@@ -56,6 +56,10 @@ export function possibleWriters(
   last: ObservedOperation,
 ): readonly ValueChange[] {
   return changes.filter(
-    ({ act, to }) => isSameValue(to, value) && mayTakeEffect(act) && act.op < last.end && act !== last,
+    ({ operation, newValue }) =>
+      isSameValue(newValue, value) &&
+      mayTakeEffect(operation) &&
+      operation.op < last.end &&
+      operation !== last,
   );
 }

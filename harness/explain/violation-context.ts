@@ -5,7 +5,7 @@
 import { memberOf } from '../../history/json.ts';
 import { FaultLog, isFaultlineFault, type Fault } from '../../checkers/run/faults.ts';
 import { isClientOp, type Json, type Op, type ProcessId } from '../../history/op.ts';
-import { textOf } from './value.ts';
+import { canonicalText } from './value.ts';
 
 /** An operation on the key: its invocation and its completion, if any. */
 export interface KeyOperation {
@@ -25,7 +25,7 @@ export class ViolationContext {
   /** Index of the `final-reads` entry, after which the runner reads the final state. */
   finalReads: number | undefined;
   /** Whether Faultline recorded the history. */
-  isOurs = false;
+  isFaultlineRun = false;
   readonly #key: string | undefined;
   readonly #openOperations = new Map<ProcessId, KeyOperation>();
   readonly #faults = new FaultLog();
@@ -39,7 +39,7 @@ export class ViolationContext {
   }
 
   push(op: Op): void {
-    this.isOurs ||= isFaultlineFault(op);
+    this.isFaultlineRun ||= isFaultlineFault(op);
     if (isClientOp(op)) this.#recordClientOp(op);
     else if (op.process === 'runner' && op.f === 'final-reads') this.finalReads = op.index;
     else if (op.process === 'host' && op.f === 'node.status') this.#recordRole(op);
@@ -51,7 +51,7 @@ export class ViolationContext {
   }
 
   /** Returns each node's latest status at `time`, unless that status is older than `within`. Both are in ns. */
-  beliefsAt(time: number, within: number): ReadonlyMap<string, ReportedRole> {
+  reportedRolesAt(time: number, within: number): ReadonlyMap<string, ReportedRole> {
     const last = new Map<string, ReportedRole>();
     for (const [node, beliefs] of this.#reportedRoles) {
       const belief = beliefs.findLast((one) => one.time <= time);
@@ -61,8 +61,8 @@ export class ViolationContext {
   }
 
   /** Returns another key to which `value` was written, if any. */
-  otherKeyWith(value: Json): string | undefined {
-    return this.#otherKeyByValue.get(textOf(value));
+  otherKeyWithValue(value: Json): string | undefined {
+    return this.#otherKeyByValue.get(canonicalText(value));
   }
 
   #recordClientOp(op: Op): void {
@@ -82,7 +82,7 @@ export class ViolationContext {
   #recordWrite({ key = '', value }: Op): void {
     const written = Array.isArray(value) ? (value as readonly Json[])[1] : value;
     if (written === undefined || written === null) return;
-    const name = textOf(written);
+    const name = canonicalText(written);
     if (!this.#otherKeyByValue.has(name)) this.#otherKeyByValue.set(name, key);
   }
 

@@ -8,7 +8,7 @@
 import { NODES_FOR_TARGET, type Timing } from '../../nemesis/entry.ts';
 import type { FaultName, NemesisEntry } from '../../nemesis/faults.ts';
 import { shapes } from '../../nemesis/grudge.ts';
-import { stream, type Random } from '../../nemesis/random.ts';
+import { randomStream, type Random } from '../../nemesis/random.ts';
 import {
   formatRoundedDuration,
   longestDelay,
@@ -27,13 +27,13 @@ export function drawFaults(
   lanes: number,
   space: FaultSpace,
   scene: RunDimensions,
-  families = drawFamilies(space, stream(seed, 'explore', 'families')),
+  families = drawFamilies(space, randomStream(seed, 'explore', 'families')),
 ): NemesisEntry[] {
   const first = drawCatchUp(seed, lanes, space, scene);
   // A single further lane at most, because more would rarely let the others make progress without the node.
   const others = first.length > 0 ? Math.min(1, lanes - 2) : lanes;
   const rest = Array.from({ length: others }, (_, lane) =>
-    drawLane(families, space, scene, stream(seed, 'explore', 'lane', lane)),
+    drawLane(families, space, scene, randomStream(seed, 'explore', 'lane', lane)),
   );
   return [...first, ...rest.flat()];
 }
@@ -67,7 +67,7 @@ export function drawCatchUp(
   { families, program }: FaultSpace,
   { nodes, time }: RunDimensions,
 ): NemesisEntry[] {
-  const random = stream(seed, 'explore', 'catch-up');
+  const random = randomStream(seed, 'explore', 'catch-up');
   // A shutdown can take so long that the node would no longer be cut off when its peers return.
   const restarts = families.filter((family) => isRestart(family) && family !== 'shutdown');
   const isAllowed =

@@ -34,7 +34,7 @@ export function campaignCases(report: ExplorationReport, folder: string | undefi
     seedsCase(report, folder),
     ...fresh.map((group): TestCase => ({
       ...caseOf(group, false),
-      ...(isExpected(group, report) && { standing: 'met' }),
+      ...(isExpected(group, report) && { status: 'met' }),
     })),
     // One variant may expect a finding that is new in another.
     ...known.filter((group) => !signatures.has(signatureOf(group))).map((group) => caseOf(group, true)),
@@ -65,7 +65,7 @@ function seedsCase(report: ExplorationReport, folder: string | undefined): TestC
     file,
     suite: plan,
     name: `${plan}, seeds`,
-    standing,
+    status: standing,
     headline,
     failure: { ...NO_FAILURE, reasons: [headline, ...reasons], folder },
     seconds: elapsed / 1000,

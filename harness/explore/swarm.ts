@@ -3,7 +3,7 @@
  * are applied to the plan's text like `--set` options, so they can change any field, and defaults and validation follow.
  */
 import { isDeepStrictEqual } from 'node:util';
-import { stream, type Random } from '../../nemesis/random.ts';
+import { randomStream, type Random } from '../../nemesis/random.ts';
 import { chance, pick } from '../faults/draw.ts';
 import type { Catalogue, Plan } from '../plan/index.ts';
 import type { ResolveResult } from '../plan/resolve.ts';
@@ -79,7 +79,7 @@ class Swarm {
    */
   firstValid(seed: number, pinned: PinnedChoices, isFull: boolean): SpaceOrProblem {
     for (let attempt = 0; ; attempt++) {
-      const random = (part: string): Random => stream(seed, 'explore', 'swarm', attempt, part);
+      const random = (part: string): Random => randomStream(seed, 'explore', 'swarm', attempt, part);
       const configured = this.#drawConfiguration(random, pinned, isFull);
       if (!('problem' in configured) || attempt === MAX_ATTEMPTS) return configured;
     }

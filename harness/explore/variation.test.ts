@@ -10,7 +10,7 @@ import { resolvePlan } from '../plan/resolve.ts';
 import { catalogue, planFrom, SMALL } from './fixtures/plans.ts';
 import { buildSpace, UnexplorableError } from './space.ts';
 import { drawVariation, mutate, planForVariation } from './variation.ts';
-import { draws } from '../../testing/same-draws.ts';
+import { caseCount } from '../../testing/same-draws.ts';
 
 const seedArbitrary = fc.nat(2 ** 32 - 1);
 const BASE_PLANS = {
@@ -58,7 +58,7 @@ describe.each(Object.entries(BASE_PLANS))('%s', (_, text) => {
         expect(plan.seed).toBe(seed);
         expect(roundTrip(plan)).toEqual(plan);
       }),
-      { numRuns: draws(40) },
+      { numRuns: caseCount(40) },
     );
   });
 
@@ -69,7 +69,7 @@ describe.each(Object.entries(BASE_PLANS))('%s', (_, text) => {
         const two = planForVariation(space, mutate(space, one, grandchild), grandchild);
         expect(roundTrip(two)).toEqual(two);
       }),
-      { numRuns: draws(40) },
+      { numRuns: caseCount(40) },
     );
   });
 
@@ -79,7 +79,7 @@ describe.each(Object.entries(BASE_PLANS))('%s', (_, text) => {
         const again = buildSpace(planFrom(text), catalogue);
         expect(drawVariation(again, seed)).toEqual(drawVariation(space, seed));
       }),
-      { numRuns: draws(20) },
+      { numRuns: caseCount(20) },
     );
   });
 });

@@ -4,7 +4,7 @@
  */
 import type { NemesisEntry } from '../../nemesis/faults.ts';
 import type { Span } from '../../nemesis/entry.ts';
-import { stream } from '../../nemesis/random.ts';
+import { randomStream } from '../../nemesis/random.ts';
 import type { OptionValues } from '../../systems/contract.ts';
 import type { SimSettings } from '../hosts/sim/settings.ts';
 import { canHoldThreads } from '../plan/holds-field.ts';
@@ -70,7 +70,7 @@ export function drawVariation(space: Space, seed: number): Variation {
 
 /** Returns `parent` with one to three parts generated again. */
 export function mutate(space: Space, parent: Variation, seed: number): Variation {
-  const random = stream(seed, 'explore', 'mutate');
+  const random = randomStream(seed, 'explore', 'mutate');
   const fresh = drawVariation(space, seed);
   let child = parent;
   for (let changes = 1 + random.int(3); changes > 0; changes--) {
@@ -124,7 +124,7 @@ export function planForVariation(
 function drawOptions({ options, counts }: Space, seed: number): OptionValues {
   return Object.fromEntries(
     Object.entries(options).map(([name, choice]) => {
-      const random = stream(seed, 'explore', 'option', name);
+      const random = randomStream(seed, 'explore', 'option', name);
       return [name, drawChoice(choice, random, counts.includes(name) ? Math.round : roundToThreeDigits)];
     }),
   );
@@ -132,13 +132,13 @@ function drawOptions({ options, counts }: Space, seed: number): OptionValues {
 
 function drawOps({ ops }: Space, seed: number): Variation['ops'] {
   const drawn = Object.entries(ops).map(
-    ([f, choice]) => [f, drawChoice(choice, stream(seed, 'explore', 'ops', f), Math.round)] as const,
+    ([f, choice]) => [f, drawChoice(choice, randomStream(seed, 'explore', 'ops', f), Math.round)] as const,
   );
   const only = drawn.filter(([, weight]) => weight > 0);
   // A workload with only one type of operation cannot show a violation, so add a second type.
   const missing = drawn.filter(([f, weight]) => weight === 0 && maxOfChoice(ops[f]!) > 0);
   if (only.length > 1 || missing.length === 0) return Object.fromEntries(only);
-  const [f] = pick(missing, stream(seed, 'explore', 'ops'));
+  const [f] = pick(missing, randomStream(seed, 'explore', 'ops'));
   return Object.fromEntries([...only, [f, maxOfChoice(ops[f]!)]]);
 }
 
@@ -154,13 +154,13 @@ function withWrites({ ops, isProgram }: Space, drawn: Variation['ops']): Variati
 
 function drawSim({ sim }: Space, seed: number): SimSettings {
   const span = ({ min, max }: Span, part: string): Span => {
-    const random = stream(seed, 'explore', 'sim', part);
+    const random = randomStream(seed, 'explore', 'sim', part);
     const draw = (): number => clamp(roundToThreeDigits(logUniform(min, max, random)), min, max);
     const [a, b] = [draw(), draw()];
     return { min: Math.min(a, b), max: Math.max(a, b) };
   };
   const share = (choice: Choice<number>, part: string): number =>
-    drawChoice(choice, stream(seed, 'explore', 'sim', part), roundToThreeDigits);
+    drawChoice(choice, randomStream(seed, 'explore', 'sim', part), roundToThreeDigits);
   return {
     latency: span(sim.latency, 'latency'),
     loss: share(sim.loss, 'loss'),
@@ -188,7 +188,7 @@ function refitNemesis(
   return nemesis.flatMap((entry, lane) =>
     fitsRun(entry, { nodes, time })
       ? entry
-      : drawLane(faults.families, faults, { nodes, time }, stream(seed, 'explore', 'refit', lane)),
+      : drawLane(faults.families, faults, { nodes, time }, randomStream(seed, 'explore', 'refit', lane)),
   );
 }
 
@@ -211,11 +211,11 @@ function mixLanes(
 }
 
 function drawInteger(choice: Choice<number>, seed: number, part: string): number {
-  return drawChoice(choice, stream(seed, 'explore', part), Math.round);
+  return drawChoice(choice, randomStream(seed, 'explore', part), Math.round);
 }
 
 function drawNumber(choice: Choice<number>, seed: number, part: string): number {
-  return drawChoice(choice, stream(seed, 'explore', part), roundToThreeDigits);
+  return drawChoice(choice, randomStream(seed, 'explore', part), roundToThreeDigits);
 }
 
 function maxOfChoice(choice: Choice<number>): number {

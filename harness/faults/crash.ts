@@ -1,5 +1,5 @@
 import type { z } from 'zod';
-import { describeUndone, lossesIn } from '../../checkers/run/data-losses.ts';
+import { describeUndone, parseLosses } from '../../checkers/run/data-losses.ts';
 import { faults } from '../../nemesis/faults.ts';
 import { fields } from '../fields/fields.ts';
 import { MANUAL_TIMING, choicesForTargets } from './manual.ts';
@@ -25,7 +25,7 @@ const scheduleEntrySchema = fields({ ...commonScheduleFields('crash', false), no
 
 /** Describes the kind of crash and the data that was lost, on hosts that record this. */
 export function crashEvidence(evidence: FaultEvidence): string {
-  const losses = lossesIn(evidence);
+  const losses = parseLosses(evidence);
   if (losses.length === 0) return '';
   if (losses.every(({ loses }) => loses === 'nothing')) return ' (process kill: unsynced data was kept)';
   return ` (power loss: undid ${losses.map((loss) => `${describeUndone(loss)} on ${loss.node}`).join('; ')})`;

@@ -1,5 +1,5 @@
 import { z } from 'zod';
-import { stallOf } from '../../nemesis/stall.ts';
+import { stallEffect } from '../../nemesis/stall.ts';
 import { MAX_CLIENTS, count, fields } from '../fields/fields.ts';
 import { pick } from './draw.ts';
 import type { FaultDefinition } from './definition.ts';
@@ -35,7 +35,7 @@ export const stall: FaultDefinition<
   validate: () => [],
 
   scheduleSchema: scheduleEntrySchema,
-  toEffect: ({ clients }) => stallOf(clients),
+  toEffect: ({ clients }) => stallEffect(clients),
   toScheduled: ({ fault, clients }) => ({ fault, clients: [...clients] }),
 
   describe: ({ clients }) => `stall ${CLIENT_LABELS[clients]}`,

@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { system } from '../../systems/mapreduce/index.ts';
-import { moduleAt } from '../../systems/mapreduce/jobs/module.ts';
+import { getLoadedJob } from '../../systems/mapreduce/jobs/module.ts';
 import { prepareSystem } from './prepare.ts';
 
 let folder: string;
@@ -20,12 +20,12 @@ function prepareModule(name: string, source?: string): Promise<void> {
 
 test('a user module is loaded before the system is created', async () => {
   await prepareModule('good.mjs', 'export function map() {}\nexport function reduce() {}\n');
-  expect(moduleAt(join(folder, 'good.mjs'))).toBeDefined();
+  expect(getLoadedJob(join(folder, 'good.mjs'))).toBeDefined();
 });
 
 test('no user module is loaded if the plan names none', async () => {
   await prepareSystem(system, { bugs: [], options: { module: '' } });
-  expect(moduleAt('')).toBeUndefined();
+  expect(getLoadedJob('')).toBeUndefined();
 });
 
 describe('an invalid module is reported with its path and the reason', () => {

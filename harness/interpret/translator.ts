@@ -165,12 +165,12 @@ export class Translator {
     const pair = asKeyValuePair(value) ?? (op.f === 'cas' ? casTripleToKeyValue(value) : undefined);
     if (pair !== undefined) {
       const isAsked = op.type === 'invoke' && !needsArgument(op.f) && pair[1] === null;
-      const key = this.#keyNames.of(pair[0]);
+      const key = this.#keyNames.nameFor(pair[0]);
       return isAsked ? extendObject(op, { key }) : extendObject(op, { key, value: pair[1] });
     }
     // For a function that takes no argument, the value is the key, as in `acquire door`.
     if (op.type !== 'invoke') return extendObject(op, { value });
-    if (!needsArgument(op.f)) return extendObject(op, { key: this.#keyNames.of(value) });
+    if (!needsArgument(op.f)) return extendObject(op, { key: this.#keyNames.nameFor(value) });
     return `expected a value [key value], but found ${excerpt(value)}`;
   }
 
@@ -180,7 +180,7 @@ export class Translator {
       return extendObject(op, this.#currentSteps.get(op.process) ?? {});
     if (step === undefined || step.f === 'other' || more.length > 0)
       return `expected a transaction of one read or write, but found ${excerpt(value ?? null)}`;
-    const doing = { f: step.f, key: this.#keyNames.of(step.key) };
+    const doing = { f: step.f, key: this.#keyNames.nameFor(step.key) };
     if (op.type === 'invoke') this.#currentSteps.set(op.process, doing);
     const isAsked = op.type === 'invoke' && step.f === 'read';
     return extendObject(op, isAsked ? doing : { value: step.value, ...doing });

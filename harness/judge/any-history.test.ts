@@ -2,7 +2,7 @@
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { CHECKER_NAMES, checkersByName } from '../../checkers/catalogue.ts';
-import { draws } from '../../testing/same-draws.ts';
+import { caseCount } from '../../testing/same-draws.ts';
 import { workloads } from '../../workloads/index.ts';
 import { MODELS } from './models.ts';
 import { checkText, type TextOptions } from './testing/check-text.ts';
@@ -96,7 +96,7 @@ test.for(checkCases)(
           expect(await checkText(history, { ...options, ...key })).not.toMatch(/"#[a-z]+\\?":/);
         },
       ),
-      { numRuns: draws(100, 3) },
+      { numRuns: caseCount(100, 3) },
     );
   },
 );

@@ -3,7 +3,7 @@ import fc from 'fast-check';
 import { checkOperations, type Operation } from 'porcupine-ts';
 import { expect, test } from 'vitest';
 import { modelNamed } from '../../checkers/linearizable/models.ts';
-import { exchangeOf, type RequestWithResponse } from '../../history/formats/etcd/records.ts';
+import { parseExchange, type RequestWithResponse } from '../../history/formats/etcd/records.ts';
 import { withRevisions } from '../../history/formats/etcd/revisions.ts';
 import type { Json } from '../../history/op.ts';
 import { checkText } from './testing/check-text.ts';
@@ -253,7 +253,7 @@ test('restricting etcd writes to their possible revisions never changes a verdic
       let revision = 1;
       const exchanges = requests.map(({ key, kind, value, isConditional, outcome }) => {
         if (kind === 'list')
-          return exchangeOf(
+          return parseExchange(
             rangeRequest(),
             rangeResponse(
               revision,
@@ -272,7 +272,7 @@ test('restricting etcd writes to their possible revisions never changes a verdic
           if (kind === 'put') store.set(key, keyValue(key, value, revision));
           else store.delete(key);
         }
-        return exchangeOf(
+        return parseExchange(
           input,
           outcome === 'answered' || outcome === 'forgotten' ? output : TIMEOUT_RESPONSE,
         )!;

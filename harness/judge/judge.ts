@@ -14,8 +14,8 @@ import type { LongOptions } from '../../checkers/linearizable/long/long-lineariz
 import { Assertions } from '../../checkers/run/assertions.ts';
 import type { LogLines } from '../../checkers/run/log-lines.ts';
 import { PANIC_PATTERN } from '../../checkers/run/log-pattern.ts';
-import { afterEarlyEnd } from '../../checkers/run/early-end.ts';
-import { GoalsMet, type Goals } from '../../checkers/run/goals.ts';
+import { adjustForEarlyEnd } from '../../checkers/run/early-end.ts';
+import { GoalsChecker, type Goals } from '../../checkers/run/goals.ts';
 import { Nodes } from '../../checkers/run/nodes.ts';
 import { NonVacuity, type Requirements } from '../../checkers/run/non-vacuity.ts';
 import { Recovery } from '../../checkers/run/recovery.ts';
@@ -223,7 +223,7 @@ export class RunningCheck {
     // `unreadable` only names a cause of unanswered reads, so it appears only if it found one.
     const results = all.filter(({ checker, verdict }) => checker !== 'unreadable' || verdict === 'invalid');
     // The cast is safe: the details are JSON, but zod gives them another type.
-    return (this.#endedEarly ? afterEarlyEnd(results) : results) as RunVerdict['checks'];
+    return (this.#endedEarly ? adjustForEarlyEnd(results) : results) as RunVerdict['checks'];
   }
 }
 
@@ -285,7 +285,7 @@ function checkersFor(
     ...(assertions.length > 0 && { assertions: new Assertions(assertions) }),
     'non-vacuity': new NonVacuity(require ?? { okOps: 1, faults: 0 }, logs),
     ...(require && finalPhaseCheckers(expect === 'invalid')),
-    ...(goals && { goals: new GoalsMet(goals) }),
+    ...(goals && { goals: new GoalsChecker(goals) }),
     nodes: new Nodes({
       logs: wasCallRefused === true ? undefined : logs,
       reported: checks.includes('log-pattern') ? new RegExp(logPattern ?? PANIC_PATTERN) : undefined,

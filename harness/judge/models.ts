@@ -77,7 +77,7 @@ export function unsupportedOpDetector(name: string): (op: Op) => string | undefi
   const probe = Object.hasOwn(COMMON_MODELS, name) || name === 'cas-register' ? undefined : modelProbe(name);
   return (op) => {
     if (!isClientOp(op)) return undefined;
-    const argument = argumentOf.of(op.f);
+    const argument = argumentOf.getOrCreate(op.f);
     if (argument === undefined) {
       const names = [...known.keys()];
       return `expected a function of the model ${name} (${names.join(', ')}), but found ${op.f}; to map it to one of them, use --map ${names[0]}=${shellWord(op.f)}`;

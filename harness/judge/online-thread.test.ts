@@ -148,9 +148,9 @@ test('the online checker reports its progress and explains a violation on reques
 test('the online checker reports transactions that violate their level, with the proof', async () => {
   const entries = simulate({
     transactions: 1000,
-    on: 'lists',
+    objectType: 'lists',
     isolation: 'read-committed',
-    hot: 3,
+    activeKeys: 3,
   }).map(({ process, type, f, value }): Entry => ({ process, type, f, value }));
   const found = await checkOnline('list-append', entries, ['transactions']);
   const { violation } = found as { violation: SeenViolation };

@@ -4,7 +4,7 @@
  */
 import { existsSync } from 'node:fs';
 import type { SystemInvariants } from '../../checkers/invariants/invariants.ts';
-import { historyAt } from '../../history/find.ts';
+import { resolveHistoryPath } from '../../history/find.ts';
 import type { Json } from '../../history/op.ts';
 import { FORMATS, readOps, type FormatName } from '../../history/reader.ts';
 import type { Plan } from '../plan/index.ts';
@@ -59,7 +59,7 @@ export async function prepare(
   whole: boolean,
   progress: Progress,
 ): Promise<PreparedHistory> {
-  const history = historyAt(path);
+  const history = resolveHistoryPath(path);
   const plan = await readRunFolderPlan(history, checkRequest);
   const found = await interpretFile(history, plan, checkRequest, whole, progress);
   const { format, meaning } = found;

@@ -3,7 +3,7 @@ import type { MakeInvariant } from '../../checkers/invariants/breaches.ts';
 import type { SystemInvariants } from '../../checkers/invariants/invariants.ts';
 import { CONSENSUS_RULES } from '../../checkers/invariants/status/consensus.ts';
 import { EqualRule, NeverDecreases, UniqueRule } from '../../checkers/invariants/status/declared.ts';
-import { InGroups } from '../../checkers/invariants/status/in-groups.ts';
+import { PerGroupInvariant } from '../../checkers/invariants/status/in-groups.ts';
 import type { Observation, GroupRule } from '../../checkers/invariants/status/observation.ts';
 import { planTopology } from '../plan/node-names.ts';
 import type { Plan } from '../plan/plan.ts';
@@ -38,7 +38,7 @@ export async function programInvariants(
   const consensus = consensusInvariantsOf(fields).map(
     (name): MakeInvariant =>
       () =>
-        new InGroups({
+        new PerGroupInvariant({
           name,
           make: () => CONSENSUS_RULES[name](leaderRole),
           groupOf: (observation) => groups.of(observation, name),
@@ -55,7 +55,9 @@ export async function programInvariants(
     }
     const make =
       module === undefined ? () => fieldRule(rule) : await ruleInModule(name, module, fields.folder);
-    declared.push(() => new InGroups({ name, make, groupOf: (one) => groups.of(one), isDefault: false }));
+    declared.push(
+      () => new PerGroupInvariant({ name, make, groupOf: (one) => groups.of(one), isDefault: false }),
+    );
   }
   return {
     system,

@@ -4,7 +4,7 @@
  */
 import type { SystemInvariants } from '../../checkers/invariants/invariants.ts';
 import { isSystemPath, systemDisplayPath, loadSystem } from '../hosts/system.ts';
-import { catalogueToRead, formatProblems, loadPlan, type Plan } from '../plan/index.ts';
+import { catalogueWithoutModules, formatProblems, loadPlan, type Plan } from '../plan/index.ts';
 import { readVerdict } from '../store/read-verdict.ts';
 import { programInvariants } from './program-invariants.ts';
 
@@ -13,7 +13,7 @@ export { isSystemPath };
 export async function readPlan(
   file: string,
 ): Promise<{ readonly plan: Plan } | { readonly problems: string }> {
-  const loaded = loadPlan(file, { set: [] }, await catalogueToRead(file));
+  const loaded = loadPlan(file, { set: [] }, await catalogueWithoutModules(file));
   return 'plan' in loaded ? loaded : { problems: formatProblems(loaded.problems) };
 }
 

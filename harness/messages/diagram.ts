@@ -1,7 +1,7 @@
 /**
  * Renders an operation's message trace as a text sequence diagram, with a lifeline per participant and a line per message.
  */
-import { identity } from '../../checkers/identity.ts';
+import { identityKey } from '../../checkers/identity.ts';
 import { isObject } from '../../history/json.ts';
 import { jsonText } from '../../history/numbers.ts';
 import type { Json } from '../../history/op.ts';
@@ -130,7 +130,7 @@ export function bodyText(body: Json, words: ReadonlySet<number | string> = new S
   const { msg_id: _, in_reply_to: __, ...said } = body;
   const kind = ['type', 'f'].find((name) => typeof said[name] === 'string');
   const isAbout = (value: Json): boolean =>
-    [...leafValues(value, '')].some(([, leaf]) => leaf !== null && words.has(identity(leaf)));
+    [...leafValues(value, '')].some(([, leaf]) => leaf !== null && words.has(identityKey(leaf)));
   const parts = Object.entries(said)
     .filter(([name]) => name !== kind)
     .map(([name, value]) => ({ text: `${name} ${textOf(value)}`, isAbout: isAbout(value) }))

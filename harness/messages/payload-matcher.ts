@@ -3,7 +3,7 @@
  * message, except in fields that sometimes hold non-elements, such as a round number or message id.
  */
 import { isList } from '../../history/json.ts';
-import { identity } from '../../checkers/identity.ts';
+import { identityKey } from '../../checkers/identity.ts';
 import type { Json } from '../../history/op.ts';
 
 type MessageId = number | string;
@@ -31,8 +31,8 @@ export class PayloadMatcher {
   elementsIn(body: Json): ReadonlySet<MessageId> {
     const found = new Set<MessageId>();
     for (const [member, value] of leafValues(body, '')) {
-      if (!this.#nonElementFields.has(member) && this.#elements.has(identity(value)))
-        found.add(identity(value));
+      if (!this.#nonElementFields.has(member) && this.#elements.has(identityKey(value)))
+        found.add(identityKey(value));
     }
     return found;
   }

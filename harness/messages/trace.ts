@@ -6,7 +6,7 @@
  * the message carries the request's value. If no message does, as with reads, the trace contains the messages on which
  * the response could depend.
  */
-import { identity } from '../../checkers/identity.ts';
+import { identityKey } from '../../checkers/identity.ts';
 import { isObject } from '../../history/json.ts';
 import type { Json, Op } from '../../history/op.ts';
 import { PayloadMatcher, leafValues } from './payload-matcher.ts';
@@ -51,7 +51,7 @@ export async function traceOperation(
     clientOf(meanwhile, invocation, until, completion?.type === 'ok');
   if (client === undefined) return undefined;
   const { value = null, key } = invocation;
-  const words = new Set([...primitiveValuesIn(value), ...(key === undefined ? [] : [identity(key)])]);
+  const words = new Set([...primitiveValuesIn(value), ...(key === undefined ? [] : [identityKey(key)])]);
   const request = meanwhile.find(({ message }) => message.src === client)!;
   const answer = meanwhile.findLast(({ message }) => message.dest === client);
   const answered = answer?.sent ?? until;
@@ -73,7 +73,7 @@ export async function traceOperation(
   if (asked.size > 0) {
     const carries = ({ message }: RecordedMessage): boolean => {
       const found = primitiveValuesIn(message.body);
-      const isAsked = isService(message.dest) && key !== undefined && found.has(identity(key));
+      const isAsked = isService(message.dest) && key !== undefined && found.has(identityKey(key));
       return isAsked || [...words].every((word) => found.has(word));
     };
     const { hops } = propagatingMessages(meanwhile, client, carries, answered);
@@ -122,7 +122,7 @@ function clientOf(
 function primitiveValuesIn(body: Json): ReadonlySet<number | string> {
   const words = new Set<number | string>();
   for (const [member, value] of leafValues(body, ''))
-    if (value !== null && member !== 'msg_id' && member !== 'in_reply_to') words.add(identity(value));
+    if (value !== null && member !== 'msg_id' && member !== 'in_reply_to') words.add(identityKey(value));
   return words;
 }
 
@@ -147,7 +147,7 @@ async function tracePropagation(
   const member = Object.keys(body).find((name) => name !== 'msg_id' && body[name] === value);
   if (member === undefined || Object.keys(body).some((name) => !['type', 'msg_id', member].includes(name)))
     return undefined;
-  const id = identity(value);
+  const id = identityKey(value);
   const elements = new Set<number | string>([id]);
   const carried = new PayloadMatcher(elements);
   const nodes = new Set<string>();
@@ -157,7 +157,7 @@ async function tracePropagation(
     if (isClient(src)) {
       nodes.add(dest);
       if (!isObject(said) || said['type'] !== type) continue;
-      const element = identity(said[member] ?? null);
+      const element = identityKey(said[member] ?? null);
       if (element === id && one.sent !== request.sent) return undefined;
       elements.add(element);
     } else if (!isClient(dest)) {

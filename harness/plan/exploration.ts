@@ -25,16 +25,26 @@ export function resolveExploration(
   const { options, ops, sim, faults, triggers, finds, realTime, keepGoing, maxUnknown, coverage } = written;
   const { actions, dense } = written;
   return {
-    ...numbersOf<NumberField, WrittenChoice<number>, Choice<number>>(NUMBER_FIELDS, written, choiceOf),
+    ...convertNumberFields<NumberField, WrittenChoice<number>, Choice<number>>(
+      NUMBER_FIELDS,
+      written,
+      resolveChoice,
+    ),
     ...(options && {
-      options: mapValues(options, (value, name) => choiceOf(value, (one) => optionValue(one, specs[name]!))),
+      options: mapValues(options, (value, name) =>
+        resolveChoice(value, (one) => optionValue(one, specs[name]!)),
+      ),
     }),
-    ...(ops && { ops: mapValues(ops, (value) => choiceOf(value)) }),
+    ...(ops && { ops: mapValues(ops, (value) => resolveChoice(value)) }),
     ...(sim && {
       sim: {
         ...(sim.latency && { latency: sim.latency }),
         ...(sim.fsync && { fsync: sim.fsync }),
-        ...numbersOf<ShareField, WrittenChoice<number>, Choice<number>>(PROBABILITY_FIELDS, sim, choiceOf),
+        ...convertNumberFields<ShareField, WrittenChoice<number>, Choice<number>>(
+          PROBABILITY_FIELDS,
+          sim,
+          resolveChoice,
+        ),
       },
     }),
     ...(faults && { faults }),
@@ -46,29 +56,40 @@ export function resolveExploration(
     ...(keepGoing && { keepGoing }),
     ...(maxUnknown !== undefined && { maxUnknown }),
     ...(coverage !== undefined && { coverage }),
-    ...swarmOf(written),
+    ...pickSwarmFields(written),
   };
 }
 
 /** The inverse of `resolveExploration`. `durations` lists the system options that are durations. */
-export function exploredAsWritten(explore: Exploration, durations: readonly string[]): WellFormedExploration {
+export function toWrittenExploration(
+  explore: Exploration,
+  durations: readonly string[],
+): WellFormedExploration {
   const { options, ops, sim, faults, triggers, finds, realTime, keepGoing, maxUnknown, coverage } = explore;
   const { actions, dense } = explore;
   return {
-    ...numbersOf<NumberField, Choice<number>, WrittenChoice<number>>(NUMBER_FIELDS, explore, writtenOf),
+    ...convertNumberFields<NumberField, Choice<number>, WrittenChoice<number>>(
+      NUMBER_FIELDS,
+      explore,
+      toWrittenChoice,
+    ),
     ...(options && {
       options: mapValues(options, (choice, name) =>
-        writtenOf(choice, (one) =>
+        toWrittenChoice(choice, (one) =>
           typeof one === 'number' && durations.includes(name) ? formatDuration(one) : one,
         ),
       ),
     }),
-    ...(ops && { ops: mapValues(ops, (choice) => writtenOf(choice)) }),
+    ...(ops && { ops: mapValues(ops, (choice) => toWrittenChoice(choice)) }),
     ...(sim && {
       sim: {
         ...(sim.latency && { latency: sim.latency }),
         ...(sim.fsync && { fsync: sim.fsync }),
-        ...numbersOf<ShareField, Choice<number>, WrittenChoice<number>>(PROBABILITY_FIELDS, sim, writtenOf),
+        ...convertNumberFields<ShareField, Choice<number>, WrittenChoice<number>>(
+          PROBABILITY_FIELDS,
+          sim,
+          toWrittenChoice,
+        ),
       },
     }),
     ...(faults && { faults: faults === 'all' ? faults : [...faults] }),
@@ -80,16 +101,16 @@ export function exploredAsWritten(explore: Exploration, durations: readonly stri
     ...(keepGoing && { keepGoing }),
     ...(maxUnknown !== undefined && { maxUnknown }),
     ...(coverage !== undefined && { coverage }),
-    ...swarmOf(explore),
+    ...pickSwarmFields(explore),
   };
 }
 
-function swarmOf({ variants, subsets, nemesis }: SwarmFields): Pick<Exploration, keyof SwarmFields> {
+function pickSwarmFields({ variants, subsets, nemesis }: SwarmFields): Pick<Exploration, keyof SwarmFields> {
   return { ...(variants && { variants }), ...(subsets && { subsets }), ...(nemesis && { nemesis }) };
 }
 
 /** Picks the named fields that are defined and converts each with `to`. */
-function numbersOf<Name extends string, T, U>(
+function convertNumberFields<Name extends string, T, U>(
   names: readonly Name[],
   fields: { readonly [name in Name]?: T | undefined },
   to: (value: T) => U,
@@ -109,17 +130,23 @@ function mapValues<T, U>(
   return Object.fromEntries(Object.entries(fields).map(([name, value]) => [name, to(value, name)]));
 }
 
-function choiceOf<T>(written: WrittenChoice<T>): Choice<T>;
-function choiceOf<T, U>(written: WrittenChoice<T>, to: (one: T) => U): Choice<U>;
-function choiceOf<T>(written: WrittenChoice<T>, to: (one: T) => unknown = (one) => one): Choice<unknown> {
+function resolveChoice<T>(written: WrittenChoice<T>): Choice<T>;
+function resolveChoice<T, U>(written: WrittenChoice<T>, to: (one: T) => U): Choice<U>;
+function resolveChoice<T>(
+  written: WrittenChoice<T>,
+  to: (one: T) => unknown = (one) => one,
+): Choice<unknown> {
   if (Array.isArray(written)) return written.map((one) => to(one));
   if (isRange(written)) return { min: to(written.min), max: to(written.max) };
   return [to(written)];
 }
 
-function writtenOf<T>(choice: Choice<T>): WrittenChoice<T>;
-function writtenOf<T, U>(choice: Choice<T>, to: (one: T) => U): WrittenChoice<U>;
-function writtenOf<T>(choice: Choice<T>, to: (one: T) => unknown = (one) => one): WrittenChoice<unknown> {
+function toWrittenChoice<T>(choice: Choice<T>): WrittenChoice<T>;
+function toWrittenChoice<T, U>(choice: Choice<T>, to: (one: T) => U): WrittenChoice<U>;
+function toWrittenChoice<T>(
+  choice: Choice<T>,
+  to: (one: T) => unknown = (one) => one,
+): WrittenChoice<unknown> {
   if ('min' in choice) return { min: to(choice.min), max: to(choice.max) };
   return choice.length === 1 ? to(choice[0]!) : choice.map((one) => to(one));
 }

@@ -6,7 +6,7 @@ import { existsSync, realpathSync, statSync } from 'node:fs';
 import { dirname, isAbsolute, join } from 'node:path';
 import { isAlias, isMap, isScalar, type Document, type YAMLMap } from 'yaml';
 import { ownProperty, inBackticks } from '../fields/diagnostic.ts';
-import { isMapping, movedTo } from './paths.ts';
+import { isMapping, rebasePaths } from './paths.ts';
 import { planNames } from './plan-names.ts';
 import type { PlanProblem } from './problem.ts';
 import { readText } from './read-text.ts';
@@ -63,7 +63,7 @@ export function applyBases(plan: YamlSource): BasePlans {
         return refuse(`${inBackticks(name)} is not a mapping of plan fields`);
       // Do not inherit `name`: it also names the results folder, which two plans must not share by accident.
       const { name: _, ...fields } = inherited.data;
-      mergeInherited(doc, contents, movedTo(fields, dirname(path), dirname(file)), '');
+      mergeInherited(doc, contents, rebasePaths(fields, dirname(path), dirname(file)), '');
     }
     removeNulls(contents);
   };

@@ -1,7 +1,7 @@
 /** Converts between the plan fields of a fault and a `NemesisEntry` with all defaults applied. */
 import type { NemesisEntry } from '../../nemesis/faults.ts';
 import { definitionOf, type WrittenEntry } from '../faults/index.ts';
-import { fieldsOf, timingOf } from './validate/timing.ts';
+import { toTimingFields, timingOf } from './validate/timing.ts';
 
 export function fieldsToEntry(entry: WrittenEntry): NemesisEntry {
   const { among } = entry;
@@ -15,6 +15,6 @@ export function entryToFields({ among, ...entry }: NemesisEntry): WrittenEntry {
   return {
     ...definitionOf(entry.fault).toWritten(entry),
     ...(among && { among }),
-    ...fieldsOf(entry.timing),
+    ...toTimingFields(entry.timing),
   } as WrittenEntry;
 }

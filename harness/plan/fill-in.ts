@@ -25,7 +25,11 @@ import { inlineWorkloadOf, workloadEntryOf } from './workload-entry.ts';
 /** Random seeds fit in 31 bits, so that they are short enough to retype. */
 const SEED_RANGE = 2 ** 31;
 
-export function fillIn(wellFormed: WellFormed, file: string, { systems, workloads, hosts }: Catalogue): Plan {
+export function fillInDefaults(
+  wellFormed: WellFormed,
+  file: string,
+  { systems, workloads, hosts }: Catalogue,
+): Plan {
   const { schedule, startup, extends: _, ...plan } = wellFormed;
   const name = plan.name ?? nameOf(file);
   const { described, extension } = programOf(plan.system, plan.system.name ?? name);
@@ -38,7 +42,7 @@ export function fillIn(wellFormed: WellFormed, file: string, { systems, workload
     : (workloads[plan.workload.name!] ?? workloadAsWritten(plan));
   const { explore, expect, ...rest } = plan;
   const checks = plan.checks?.map((check) => (typeof check === 'string' ? check : 'transactions'));
-  const isolation = plan.isolation ?? levelIn(plan.checks);
+  const isolation = plan.isolation ?? isolationLevelIn(plan.checks);
   return {
     ...rest,
     ...(typeof expect === 'string' ? { expect } : { expect: 'invalid', expectedFindings: expect }),
@@ -82,7 +86,7 @@ export function fillIn(wellFormed: WellFormed, file: string, { systems, workload
 }
 
 /** Returns the isolation level given as `{ transactions: LEVEL }` in `checks`. */
-function levelIn(checks: WellFormed['checks']): Plan['isolation'] {
+function isolationLevelIn(checks: WellFormed['checks']): Plan['isolation'] {
   return checks?.flatMap((check) => (typeof check === 'string' ? [] : [check.transactions]))[0];
 }
 
@@ -129,20 +133,20 @@ function workloadOf(
   const { operations } = given;
   return {
     ...given,
-    clients: given.clients ?? (operations ? clientsOf(operations) : DEFAULTS.clients),
+    clients: given.clients ?? (operations ? requiredClientCount(operations) : DEFAULTS.clients),
     rate: given.rate ?? DEFAULTS.rate,
-    keys: given.keys ?? (operations ? keysOf(operations) : defaultKeys),
+    keys: given.keys ?? (operations ? requiredKeyCount(operations) : defaultKeys),
     ops: given.ops ?? usual,
   };
 }
 
 /** Returns the number of clients that the listed operations need. */
-function clientsOf(operations: readonly PlanOperation[]): number {
+function requiredClientCount(operations: readonly PlanOperation[]): number {
   return operations.reduce((most, { client }) => Math.max(most, client + 1), 1);
 }
 
 /** Returns the number of keys that the listed operations need: 3 if the highest is `k3`. */
-export function keysOf(operations: readonly PlanOperation[]): number {
+export function requiredKeyCount(operations: readonly PlanOperation[]): number {
   return operations.reduce((most, { key = 'k1' }) => Math.max(most, Number(key.slice(1))), 1);
 }
 

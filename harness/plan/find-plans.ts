@@ -5,8 +5,8 @@
 import { readdirSync, statSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { ownProperty } from '../fields/diagnostic.ts';
-import { basePlanFiles, draftOf } from './load.ts';
-import { planNames, YAML_EXTENSION, yamlBelow } from './plan-names.ts';
+import { basePlanFiles, readRawSections } from './load.ts';
+import { planNames, YAML_EXTENSION, findYamlFiles } from './plan-names.ts';
 import { readText } from './read-text.ts';
 import { parseYaml, toData } from './source.ts';
 
@@ -71,14 +71,14 @@ function plansIn(folder: string): readonly string[] {
   const plans = files
     .map((name) => join(folder, name))
     .filter((file) => YAML_EXTENSION.test(file) && isPlan(file));
-  return withoutBaseFiles(plans.length > 0 ? plans : yamlBelow(folder).filter(isPlan));
+  return withoutBaseFiles(plans.length > 0 ? plans : findYamlFiles(folder).filter(isPlan));
 }
 
 /** Omits the files that others extend and that are not complete plans themselves. */
 function withoutBaseFiles(files: readonly string[]): readonly string[] {
   const bases = new Set(files.flatMap(basePlanFiles).map((file) => resolve(file)));
   const isComplete = (file: string): boolean =>
-    [draftOf(file, {}).system, draftOf(file, {}).workload].every(Boolean);
+    [readRawSections(file, {}).system, readRawSections(file, {}).workload].every(Boolean);
   return files.filter((file) => !bases.has(resolve(file)) || isComplete(file));
 }
 

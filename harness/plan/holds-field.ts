@@ -39,7 +39,7 @@ export const holdsSchema = z
 export const canHoldThreads = (host: string): boolean => findHost(host)?.faults.includes('hold') === true;
 
 /** The host that can hold threads. */
-export const holdingHost = HOSTS.find(canHoldThreads)!;
+export const threadHoldingHost = HOSTS.find(canHoldThreads)!;
 
 /** Returns whether a raw plan has `holds`, a moment that stops a thread, or the fault `hold`. */
 export function needsHoldingHost(data: unknown): boolean {

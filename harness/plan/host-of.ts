@@ -3,7 +3,7 @@ import type { Catalogue, SystemEntry } from '../fields/catalogue.ts';
 import { ownProperty } from '../fields/diagnostic.ts';
 import type { SystemKind } from '../hosts/definition.ts';
 import { findHost, HOSTS, hosts as definitions, type HostName } from '../hosts/registry.ts';
-import { holdingHost, needsHoldingHost } from './holds-field.ts';
+import { threadHoldingHost, needsHoldingHost } from './holds-field.ts';
 
 type SystemHostTraits =
   | Pick<SystemEntry, 'isProgram' | 'hasPorts' | 'protocol' | 'isRunning' | 'hasMachines' | 'hasImages'>
@@ -18,7 +18,7 @@ export function kindOf(system: SystemHostTraits): SystemKind {
 /** Returns the default host. If no host can run the system, returns the preferred one, so that its error is reported. */
 export function defaultHost(system: SystemHostTraits, hosts: Catalogue['hosts']): HostName {
   const candidates = HOSTS.filter((name) => definitions[name].runs === kindOf(system));
-  return candidates.find((name) => hosts[name]?.available && runsOn(system, name)) ?? candidates[0]!;
+  return candidates.find((name) => hosts[name]?.available && canRunOnHost(system, name)) ?? candidates[0]!;
 }
 
 /** Returns the plan's unvalidated `host` field, or the default host. */
@@ -26,11 +26,11 @@ export function hostOf(data: unknown, system: SystemHostTraits, hosts: Catalogue
   const needsTracer = needsHoldingHost(data) || ownProperty(data, 'cpus') !== undefined;
   return (
     ownProperty(data, 'host') ??
-    (needsTracer && runsOn(system, holdingHost) ? holdingHost : defaultHost(system, hosts))
+    (needsTracer && canRunOnHost(system, threadHoldingHost) ? threadHoldingHost : defaultHost(system, hosts))
   );
 }
 
-export function runsOn(system: SystemHostTraits, name: string): boolean {
+export function canRunOnHost(system: SystemHostTraits, name: string): boolean {
   const host = findHost(name);
   if ((host?.needsMachines === true) !== (system?.hasMachines === true)) return false;
   if (system?.hasImages === true && host?.runsImages !== true) return false;

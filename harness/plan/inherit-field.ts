@@ -17,7 +17,7 @@ export const inheritSchema = z
   );
 
 /** Returns patterns of names. Code of the user's may read any variable, so it gets all unless the plan lists some. */
-export function inheritedBy({ inherit, system, workload }: Plan): readonly string[] {
+export function inheritedVariablePatterns({ inherit, system, workload }: Plan): readonly string[] {
   const { described, extension, program, bin } = system;
   const hasUserCode =
     (described ?? extension ?? program ?? bin) !== undefined ||

@@ -15,7 +15,7 @@ import { systemProblemText } from '../hosts/system-shape.ts';
 import { isSystemPath, systemDisplayPath, loadSystem } from '../hosts/system.ts';
 import type { Catalogue, HostEntry, ProgramShape, SystemEntry, WorkloadEntry } from '../fields/catalogue.ts';
 import { kindOf } from './host-of.ts';
-import { draftOf, modulePathIn, type RawSections, type PlanSource } from './load.ts';
+import { readRawSections, modulePathIn, type RawSections, type PlanSource } from './load.ts';
 import { ownProperty } from '../fields/diagnostic.ts';
 import type { Overrides } from './overrides.ts';
 import { workloadEntryOf as entryOfWorkload } from './workload-entry.ts';
@@ -44,9 +44,9 @@ export async function loadCatalogue(
   plans: readonly PlanSource[] = [],
   overrides: Overrides = {},
 ): Promise<Catalogue> {
-  const drafts = plans.map((plan) => draftOf(plan, overrides));
+  const drafts = plans.map((plan) => readRawSections(plan, overrides));
   const ours = await builtInCatalogue(drafts);
-  const modules = await modulesOf(drafts);
+  const modules = await loadUserModules(drafts);
   const known = { ...ours.systems, ...modules.systems };
   const parts = drafts.map(({ system }) => system);
   const kinds = parts.map((system) => systemKindOf(system, known));
@@ -60,8 +60,8 @@ export async function loadCatalogue(
 }
 
 /** Returns a catalogue that imports no custom modules, for reading the plan of a recorded run. */
-export async function catalogueToRead(plan: PlanSource): Promise<Catalogue> {
-  return { ...(await builtInCatalogue([draftOf(plan, {})])), isForReading: true };
+export async function catalogueWithoutModules(plan: PlanSource): Promise<Catalogue> {
+  return { ...(await builtInCatalogue([readRawSections(plan, {})])), isForReading: true };
 }
 
 async function builtInCatalogue(plans: readonly RawSections[]): Promise<Catalogue> {
@@ -116,7 +116,7 @@ interface UserModules extends Required<Pick<Catalogue, 'systems' | 'unusable'>> 
   readonly workloads: Catalogue['workloads'];
 }
 
-async function modulesOf(plans: readonly RawSections[]): Promise<UserModules> {
+async function loadUserModules(plans: readonly RawSections[]): Promise<UserModules> {
   const unusable: Record<string, string> = {};
   const loadedAs = async <T>(
     part: 'system' | 'workload',
@@ -134,19 +134,19 @@ async function modulesOf(plans: readonly RawSections[]): Promise<UserModules> {
     }
     return known;
   };
-  const systems = await loadedAs('system', systemAt);
-  const workloads = await loadedAs('workload', workloadAt);
+  const systems = await loadedAs('system', loadSystemEntry);
+  const workloads = await loadedAs('workload', loadWorkloadEntry);
   return { systems, workloads, unusable };
 }
 
-async function systemAt(path: string): Promise<SystemEntry> {
+async function loadSystemEntry(path: string): Promise<SystemEntry> {
   const system = await loadSystem(path);
   const wrong = systemProblemText(system);
   if (wrong === undefined) return entryOfLoadedSystem(system);
   throw new SetupError(`${systemDisplayPath(path)} exports an invalid \`system\`: ${wrong}`);
 }
 
-async function workloadAt(path: string): Promise<WorkloadEntry> {
+async function loadWorkloadEntry(path: string): Promise<WorkloadEntry> {
   const workload = await workloadNamed({ name: path });
   try {
     return entryOfWorkload(workload);
@@ -157,7 +157,7 @@ async function workloadAt(path: string): Promise<WorkloadEntry> {
   }
 }
 
-function shapeOf({ command, processes, kinds, clientsTo }: Program): ProgramShape {
+function programShapeOf({ command, processes, kinds, clientsTo }: Program): ProgramShape {
   const shapes = Object.entries(kinds ?? {}).map(([name, kind]) => [
     name,
     { nodes: kind.nodes, processes: Object.keys(kind.processes ?? {}) },
@@ -175,7 +175,7 @@ function entryOfLoadedSystem(system: AnySystem): SystemEntry {
         isProgram: true,
         hasPorts: system.program.ports !== undefined,
         actions: Object.keys(system.program.actions ?? {}),
-        shape: shapeOf(system.program),
+        shape: programShapeOf(system.program),
         ...(isSqlSystem(system) && { dialect: system.sql.client.dialect.name }),
       }
     : { actions: Object.keys(system.actions ?? {}) };

@@ -28,7 +28,7 @@ export interface RawSections {
   readonly workload?: unknown;
 }
 
-export function draftOf(source: PlanSource, overrides: Overrides): RawSections {
+export function readRawSections(source: PlanSource, overrides: Overrides): RawSections {
   const file = typeof source === 'string' ? source : source.file;
   const plan = parseSource(source);
   if (plan === undefined) return { file };

@@ -19,7 +19,7 @@ const LOOK_ALIKE_AT_START = new RegExp(
 );
 
 /** Finds the first look-alike character in text that failed to parse, as the likely cause. */
-export function lookAlikeIn(text: string): SyntaxDiagnostic | undefined {
+export function findLookAlike(text: string): SyntaxDiagnostic | undefined {
   const found = LOOK_ALIKE_IN_LINE.exec(text);
   if (found === null) return undefined;
   return lookAlikeDiagnostic(found.index + found[0].length - 1, (found[2] ?? found[1])!);

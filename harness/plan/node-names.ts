@@ -12,14 +12,14 @@ export function nodeNames(plan: Pick<Plan, 'system'>): readonly NodeId[] {
 }
 
 export function planTopology({ system }: Pick<Plan, 'system'>): Topology {
-  return topologyOf(plainNames(system.described ?? system.extension, system.nodes), system.layout);
+  return topologyOf(defaultNodeNames(system.described ?? system.extension, system.nodes), system.layout);
 }
 
 /** Like `planTopology`, for a raw and possibly invalid `system` section. Returns undefined if the size is unknown. */
 export function rawTopology(system: unknown, known: SystemEntry | undefined): Topology | undefined {
   const count = ownProperty(system, 'nodes') ?? known?.nodes.default;
   if (typeof count !== 'number' || count < 1) return undefined;
-  return topologyOf(plainNames(system, Math.min(count, 10 * MAX_NODES)), layoutOf(system, known));
+  return topologyOf(defaultNodeNames(system, Math.min(count, 10 * MAX_NODES)), layoutOf(system, known));
 }
 
 /** Returns undefined for single processes of one kind that all serve clients. `system` may be parsed or raw. */
@@ -34,7 +34,7 @@ export function layoutOf(system: unknown, known: Pick<SystemEntry, 'shape'> | un
     const prefix = /\d$/.test(name) ? `${name}-` : name;
     return {
       name,
-      nodes: namesIn(fields) ?? Array.from({ length }, (_, index) => `${prefix}${index + 1}`),
+      nodes: explicitNodeNames(fields) ?? Array.from({ length }, (_, index) => `${prefix}${index + 1}`),
       processes,
     };
   });
@@ -46,14 +46,14 @@ export function layoutOf(system: unknown, known: Pick<SystemEntry, 'shape'> | un
   return entriesOf(layout).length === 0 ? undefined : layout;
 }
 
-function plainNames(system: unknown, count: number): readonly NodeId[] {
+function defaultNodeNames(system: unknown, count: number): readonly NodeId[] {
   const first = ownProperty(system, 'protocol') === undefined ? 1 : 0;
   const running = entriesOf(ownProperty(system, 'at')).map(([node]) => node);
   if (running.length > 0) return running;
-  return namesIn(system) ?? Array.from({ length: count }, (_, index) => `n${index + first}`);
+  return explicitNodeNames(system) ?? Array.from({ length: count }, (_, index) => `n${index + first}`);
 }
 
-function namesIn(fields: unknown): readonly NodeId[] | undefined {
+function explicitNodeNames(fields: unknown): readonly NodeId[] | undefined {
   const names = ownProperty(fields, 'names');
   return Array.isArray(names) && names.length > 0 ? names.map(String) : undefined;
 }

@@ -31,13 +31,13 @@ function replaceFields(
 export function withAbsolutePaths(data: unknown, folder: string): unknown {
   const system = (old: unknown): unknown =>
     isMapping(old) && hasProgramFields(old) ? { folder: './', ...old } : old;
-  return resolvingPaths(replaceFields(data, { system }), folder);
+  return resolvePaths(replaceFields(data, { system }), folder);
 }
 
 /** Rewrites the paths in the fields of a file in the folder `from`, so that they keep their meaning in the folder `to`. */
-export function movedTo(data: unknown, from: string, to: string): unknown {
+export function rebasePaths(data: unknown, from: string, to: string): unknown {
   if (resolve(from) === resolve(to)) return data;
-  const moved = resolvingPaths(data, from);
+  const moved = resolvePaths(data, from);
   if (ownProperty(ownProperty(data, 'system'), 'folder') !== undefined) return moved;
   return replaceFields(moved, {
     system: (system) => anchorFilePaths(system, absoluteSystem('./', from), ['system']),
@@ -55,10 +55,10 @@ function anchorFilePaths(value: unknown, folder: string, path: readonly string[]
   if (words !== undefined) {
     const isFolder = (word: string): boolean => /^\.\.?\//.test(word) && existsSync(resolve(folder, word));
     return withAbsoluteFiles(words, folder).map((word) =>
-      isFolder(word) ? resolve(folder, word) : withFolder(word, folder),
+      isFolder(word) ? resolve(folder, word) : expandFolderPlaceholder(word, folder),
     );
   }
-  if (typeof value === 'string') return withFolder(value, folder);
+  if (typeof value === 'string') return expandFolderPlaceholder(value, folder);
   if (path.length > MAX_DEPTH) return value;
   if (Array.isArray(value))
     return value.map((item: unknown) => anchorFilePaths(item, folder, [...path, '*']));
@@ -68,11 +68,11 @@ function anchorFilePaths(value: unknown, folder: string, path: readonly string[]
   );
 }
 
-function withFolder(text: string, folder: string): string {
+function expandFolderPlaceholder(text: string, folder: string): string {
   return text.replaceAll(/(?<!\{)\{folder\}/g, () => folder);
 }
 
-function resolvingPaths(data: unknown, folder: string): unknown {
+function resolvePaths(data: unknown, folder: string): unknown {
   const module = (path: unknown): unknown => (typeof path === 'string' ? absoluteSystem(path, folder) : path);
   // Treat a bare folder name as a relative path. Unlike a module, a folder cannot refer to a built-in name.
   const directory = (path: unknown): unknown =>

@@ -16,7 +16,7 @@ export const YAML_EXTENSION = /\.ya?ml$/i;
 /** Returns the built-in plans, sorted by name. */
 export function planNames(plans = shippedPlans()): readonly PlanName[] {
   if (plans === undefined) return [];
-  return yamlBelow(plans).map((file) => ({
+  return findYamlFiles(plans).map((file) => ({
     name: relative(plans, file).replace(YAML_EXTENSION, '').replaceAll(sep, '/'),
     file: shownPath(file),
     about: leadingComment(readFileSync(file, 'utf8')),
@@ -24,13 +24,13 @@ export function planNames(plans = shippedPlans()): readonly PlanName[] {
 }
 
 /** Lists YAML files recursively, skipping symbolic links, hidden entries and `node_modules`. */
-export function yamlBelow(folder: string): readonly string[] {
+export function findYamlFiles(folder: string): readonly string[] {
   return readdirSync(folder, { withFileTypes: true })
     .filter(({ name }) => !name.startsWith('.') && name !== 'node_modules')
     .sort((a, b) => Number(a.isDirectory()) - Number(b.isDirectory()) || (a.name < b.name ? -1 : 1))
     .flatMap((entry) => {
       const path = join(folder, entry.name);
-      if (entry.isDirectory()) return yamlBelow(path);
+      if (entry.isDirectory()) return findYamlFiles(path);
       return entry.isFile() && YAML_EXTENSION.test(entry.name) ? [path] : [];
     });
 }

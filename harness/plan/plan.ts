@@ -73,7 +73,10 @@ export interface Plan {
   /** The number of steps in lockstep after which the workload and the faults end early. */
   readonly maxSteps?: number | undefined;
   readonly holds?: PlanHolds | undefined;
-  /** Patterns of the environment variables that programs inherit in lockstep. `inheritedBy` applies the default. */
+  /**
+   * Patterns of the environment variables that programs inherit in lockstep. `inheritedVariablePatterns` applies the
+   * default.
+   */
   readonly inherit?: readonly string[] | undefined;
   /** Whether to record each node's status every second. */
   readonly traceStatus?: boolean | undefined;

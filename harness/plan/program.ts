@@ -30,13 +30,14 @@ export function entryOfSystem(system: unknown, named: SystemEntry | undefined): 
     hasPorts: portsOf(system).length > 0,
     roles: [],
     operations: [],
-    shape: shapeOf(system),
+    shape: programShapeOf(system),
   });
 }
 
 function extendedEntry(system: unknown, named: SystemEntry): SystemEntry {
   // The services of a compose file replace the nodes of a named system.
-  const base = ownProperty(system, 'compose') === undefined ? named : { ...named, shape: shapeOf(system) };
+  const base =
+    ownProperty(system, 'compose') === undefined ? named : { ...named, shape: programShapeOf(system) };
   const client = ownProperty(system, 'client');
   const listed = ownProperty(client, 'operations');
   const marks = entriesOf(ownProperty(system, 'marks'));
@@ -97,7 +98,7 @@ function withNodePerMachine(system: unknown, { nodes }: SystemEntry): Partial<Sy
   };
 }
 
-function shapeOf(system: unknown): ProgramShape {
+function programShapeOf(system: unknown): ProgramShape {
   const processesOf = (part: unknown): readonly string[] =>
     entriesOf(ownProperty(part, 'processes')).map(([name]) => name);
   const kinds = entriesOf(ownProperty(system, 'kinds')).map(([name, kind]) => {

@@ -10,7 +10,7 @@ import { MAX_CHARS, toLineAndColumn } from './source.ts';
 /** Link depth at which a cycle is assumed. */
 const MAX_LINKS = 8;
 
-/** `links` is the number of link files (see `linkIn`) that may still be followed. */
+/** `links` is the number of link files (see `parseLinkTarget`) that may still be followed. */
 export function readText(
   file: string,
   links = MAX_LINKS,
@@ -34,12 +34,12 @@ export function readText(
     }
   } catch (error) {
     const { code, message } = error as NodeJS.ErrnoException;
-    if (code === 'ENOENT') return problem('file not found', hintOfFile(file));
+    if (code === 'ENOENT') return problem('file not found', missingFileHint(file));
     return problem(code === 'EACCES' ? 'permission denied' : `cannot read the file: ${message}`);
   }
   try {
     const text = decodeText(bytes, file);
-    const linked = links > 0 ? linkIn(text, file) : undefined;
+    const linked = links > 0 ? parseLinkTarget(text, file) : undefined;
     return linked === undefined ? { text } : readText(linked, links - 1);
   } catch (error) {
     if (!(error instanceof TextEncodingError)) throw error;
@@ -52,20 +52,20 @@ export function readText(
  * Returns the target if the file contains only the path of another plan, which is how Git checks out symbolic links on
  * Windows.
  */
-function linkIn(text: string, file: string): string | undefined {
+function parseLinkTarget(text: string, file: string): string | undefined {
   const path = text.trim();
   if (!/^[^\s:#{}[\]]+\.ya?ml$/i.test(path)) return undefined;
   const linked = join(dirname(file), path);
   return existsSync(linked) && statSync(linked).isFile() ? linked : undefined;
 }
 
-function hintOfFile(file: string): { hint: string } {
+function missingFileHint(file: string): { hint: string } {
   const shipped = planNames().map(({ name }) => name);
   const name = file.replace(/^(\.\/)?plans\/|\.ya?ml$/gi, '');
   if (shipped.includes(name)) {
     return { hint: `\`${name}\` is a built-in plan: faultline run ${name}` };
   }
-  const found = nearest(basename(file), yamlBeside(file));
+  const found = nearest(basename(file), siblingYamlFiles(file));
   const meant = found === undefined ? nearest(name, shipped) : join(dirname(file), found);
   return {
     hint:
@@ -73,7 +73,7 @@ function hintOfFile(file: string): { hint: string } {
   };
 }
 
-function yamlBeside(file: string): readonly string[] {
+function siblingYamlFiles(file: string): readonly string[] {
   try {
     return readdirSync(dirname(file)).filter((name) => /\.ya?ml$/i.test(name));
   } catch {

@@ -9,7 +9,7 @@ import { stringifyPlan } from './stringify.ts';
 import { HEALTHY_SETTINGS } from '../hosts/sim/settings.ts';
 import { catalogue } from './test-catalogue.ts';
 import type { Overrides } from './overrides.ts';
-import { draws } from '../../testing/same-draws.ts';
+import { caseCount } from '../../testing/same-draws.ts';
 
 const MINIMAL_PLAN = 'system: { name: raft-kv }\nworkload: { name: kv }\n';
 const FULL_PLAN = `# yaml-language-server: $schema=./plan.schema.json
@@ -331,14 +331,14 @@ describe('any text gives a plan or a problem with a location', () => {
         );
         expectInvariants(text, {});
       }),
-      { numRuns: draws(500) },
+      { numRuns: caseCount(500) },
     );
   });
 
   test('random text resolves or gives a problem with a location', () => {
     fc.assert(
       fc.property(fc.array(scrap, { maxLength: 30 }), (scraps) => expectInvariants(scraps.join(''), {})),
-      { numRuns: draws(300) },
+      { numRuns: caseCount(300) },
     );
   });
 
@@ -355,7 +355,7 @@ describe('any text gives a plan or a problem with a location', () => {
     })).any;
     fc.assert(
       fc.property(fc.dictionary(words, value), (plan) => expectInvariants(JSON.stringify(plan), {})),
-      { numRuns: draws(300) },
+      { numRuns: caseCount(300) },
     );
   });
 
@@ -383,7 +383,7 @@ describe('any text gives a plan or a problem with a location', () => {
       fc.property(fc.array(set, { maxLength: 4 }), fc.option(scrap, { nil: undefined }), (set, seed) =>
         expectInvariants(FULL_PLAN, { set, ...(seed !== undefined && { seed, time: seed }) }),
       ),
-      { numRuns: draws(300) },
+      { numRuns: caseCount(300) },
     );
   });
 });

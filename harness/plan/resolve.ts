@@ -2,8 +2,8 @@
 import { dirname } from 'node:path';
 import type { Catalogue } from '../fields/catalogue.ts';
 import { applyBases } from './extends.ts';
-import { canHoldThreads, holdingHost } from './holds-field.ts';
-import { fillIn } from './fill-in.ts';
+import { canHoldThreads, threadHoldingHost } from './holds-field.ts';
+import { fillInDefaults } from './fill-in.ts';
 import { targetingTriggers } from './validate/moments.ts';
 import { checkSemantics } from './validate/index.ts';
 import { ownProperty, type Diagnostic, type Path, type SyntaxDiagnostic } from '../fields/diagnostic.ts';
@@ -14,7 +14,7 @@ import type { PlanProblem } from './problem.ts';
 import { DEFAULTS } from './schema.ts';
 import { withServices } from './services.ts';
 import { checkShape } from './shape.ts';
-import { earlierFaults, fewerOperations } from './shorter-time.ts';
+import { scaleFaultStarts, scaleRequiredOperations } from './shorter-time.ts';
 import { locateField, MAX_CHARS, parseYaml, toLineAndColumn, toData, type YamlSource } from './source.ts';
 import { stringifyPlan } from './stringify.ts';
 
@@ -67,10 +67,10 @@ export function resolvePlan(
     settings.some(({ path }) => fields.includes(String(path[0])));
   const isShortened = overrides.time !== undefined;
   const { data, remark: moved } =
-    isShortened && !sets('nemesis', 'schedule') ? earlierFaults(written, planned) : { data: written };
+    isShortened && !sets('nemesis', 'schedule') ? scaleFaultStarts(written, planned) : { data: written };
   const shape = checkShape(data);
   const meaning = given.mistakes.length > 0 ? given.mistakes : checkSemantics(data, catalogue);
-  const mistakes = firstOfEach([...shape.mistakes, ...meaning]);
+  const mistakes = firstErrorPerField([...shape.mistakes, ...meaning]);
   const problems = [
     ...firstProblems(syntax, inText),
     ...misfits.map(({ path, ...words }) => ({ ...withoutLocation(file, path), ...words })),
@@ -78,18 +78,20 @@ export function resolvePlan(
       locateInPlan(mistake, { file, text, doc }, bases.sources, settings),
     ),
   ];
-  if (problems.length > 0 || shape.plan === undefined) return { problems: inOrder(problems) };
-  const plan = fillIn(shape.plan, file, catalogue);
+  if (problems.length > 0 || shape.plan === undefined) return { problems: sortByPosition(problems) };
+  const plan = fillInDefaults(shape.plan, file, catalogue);
   const idle = (['holds', 'maxSteps'] as const)
     .filter((field) => Boolean(plan[field]) && !canHoldThreads(plan.host))
-    .map((field) => `\`${field}\` has no effect on host ${plan.host}, only for programs on ${holdingHost}`);
+    .map(
+      (field) => `\`${field}\` has no effect on host ${plan.host}, only for programs on ${threadHoldingHost}`,
+    );
   const remark = [...given.notes, moved, ...idle].filter((note) => note !== undefined).join('; ');
   const length = text.length > SAFE_TEXT_LENGTH ? stringifyPlan(plan).length : 0;
   if (length > MAX_CHARS) {
     const message = `with defaults applied, as saved in the run folder, this plan has ${length} characters; the limit is ${MAX_CHARS}`;
     return { problems: [inText({ start: 0, end: 0, message, hint: 'list fewer operations or faults' })] };
   }
-  const fitting = isShortened && !sets('require') ? fewerOperations(plan, planned) : plan;
+  const fitting = isShortened && !sets('require') ? scaleRequiredOperations(plan, planned) : plan;
   return {
     plan: fitting,
     ...(shape.plan.seed === undefined && { isSeedDrawn: true }),
@@ -141,7 +143,7 @@ function startsWith(path: Path, start: Path): boolean {
 }
 
 /** Keeps only the first error for each field, since later ones usually have the same cause. */
-function firstOfEach(mistakes: readonly Diagnostic[]): Diagnostic[] {
+function firstErrorPerField(mistakes: readonly Diagnostic[]): Diagnostic[] {
   const seen = new Set<string>();
   return mistakes.filter(({ path }) => {
     const key = JSON.stringify(path);
@@ -150,7 +152,7 @@ function firstOfEach(mistakes: readonly Diagnostic[]): Diagnostic[] {
 }
 
 /** Sorts by source position, with errors in command-line options last. */
-function inOrder(problems: readonly PlanProblem[]): PlanProblem[] {
+function sortByPosition(problems: readonly PlanProblem[]): PlanProblem[] {
   const at = ({ line, column }: PlanProblem): number =>
     line === undefined ? Infinity : line * 1e6 + (column ?? 0);
   return [...problems].sort((a, b) => (at(a) === at(b) ? 0 : at(a) - at(b)));

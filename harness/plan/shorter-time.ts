@@ -3,7 +3,7 @@
  * proportion. Nemesis durations are kept, because a shorter fault might have no effect.
  */
 import { ownProperty } from '../fields/diagnostic.ts';
-import { firstStart, lengthOf } from './validate/timing.ts';
+import { firstStart, parseDurationMs } from './validate/timing.ts';
 import type { Plan } from './plan.ts';
 import { formatDuration, parseDuration } from '../fields/units.ts';
 
@@ -28,8 +28,8 @@ interface Rescheduling {
  * Moves the start times of faults earlier, in proportion to the shorter run. `data` already has the new `time`;
  * `planned` is the original one.
  */
-export function earlierFaults(data: unknown, planned: unknown): RescheduledPlan {
-  const [time, before] = [lengthOf(ownProperty(data, 'time')), lengthOf(planned)];
+export function scaleFaultStarts(data: unknown, planned: unknown): RescheduledPlan {
+  const [time, before] = [parseDurationMs(ownProperty(data, 'time')), parseDurationMs(planned)];
   if (time === undefined || before === undefined || time >= before || time === 0) return { data };
   const sooner = (ms: number): string => formatDuration(Math.floor((ms * time) / before));
 
@@ -40,14 +40,17 @@ export function earlierFaults(data: unknown, planned: unknown): RescheduledPlan 
     return { entry, isLate: first >= time, begin, fields: { after: begin } };
   };
   const listed = (entry: unknown): Rescheduling => {
-    const [at, lasts] = [lengthOf(ownProperty(entry, 'at')), lengthOf(ownProperty(entry, 'for'))];
+    const [at, lasts] = [
+      parseDurationMs(ownProperty(entry, 'at')),
+      parseDurationMs(ownProperty(entry, 'for')),
+    ];
     if (at === undefined || lasts === undefined || at + lasts > before) return { entry, isLate: false };
     const begin = sooner(at);
     return { entry, isLate: at + lasts > time, begin, fields: { at: begin, for: sooner(lasts) } };
   };
   const moves = {
-    nemesis: listIn(data, 'nemesis').map(drawn),
-    schedule: listIn(data, 'schedule').map(listed),
+    nemesis: listField(data, 'nemesis').map(drawn),
+    schedule: listField(data, 'schedule').map(listed),
   };
   const all = [...moves.nemesis, ...moves.schedule];
   if (!all.some(({ isLate }) => isLate)) return { data };
@@ -64,13 +67,13 @@ export function earlierFaults(data: unknown, planned: unknown): RescheduledPlan 
   return { data: plan, remark };
 }
 
-function listIn(data: unknown, field: string): readonly unknown[] {
+function listField(data: unknown, field: string): readonly unknown[] {
   const list = ownProperty(data, field);
   return Array.isArray(list) ? list : [];
 }
 
 /** Scales `require.okOps` down for a shorter run, as `faultline explore` does. Never scales it up. */
-export function fewerOperations(plan: Plan, planned: unknown): Plan {
+export function scaleRequiredOperations(plan: Plan, planned: unknown): Plan {
   const before = parseDuration(String(planned));
   if (!('value' in before) || plan.time >= before.value) return plan;
   const okOps = Math.max(1, Math.floor((plan.require.okOps * plan.time) / before.value));

@@ -20,7 +20,7 @@ import {
   type ParsedNode,
   type YAMLError,
 } from 'yaml';
-import { lookAlikeIn, lookAlikes } from './look-alikes.ts';
+import { findLookAlike, lookAlikes } from './look-alikes.ts';
 import { inBackticks, type Path, type SourceRange, type SyntaxDiagnostic } from '../fields/diagnostic.ts';
 
 /** The maximum length of a plan, enough to list about 15,000 operations. */
@@ -61,7 +61,7 @@ function parseOnce(text: string): YamlParseResult {
     return { mistakes: [{ ...whole, message }] };
   }
   const tokens = tokensOf(text);
-  const { depth, fields } = extentOf(tokens ?? []);
+  const { depth, fields } = measureDepthAndFields(tokens ?? []);
   if (tokens === undefined || depth > MAX_DEPTH)
     return { mistakes: [{ ...whole, message: `nested more than ${MAX_DEPTH} levels deep` }] };
   if (fields > MAX_FIELDS)
@@ -70,7 +70,7 @@ function parseOnce(text: string): YamlParseResult {
   const mistakes = [...doc.errors, ...doc.warnings].map((error) => syntaxDiagnostic(error, text));
   // After any error other than a duplicate key, the parsed document may not be what the author intended.
   const broken = [...doc.errors, ...doc.warnings].some(({ code }) => code !== 'DUPLICATE_KEY');
-  const cause = broken ? lookAlikeIn(text) : undefined;
+  const cause = broken ? findLookAlike(text) : undefined;
   if (broken) return { mistakes: cause === undefined ? mistakes : [cause] };
   const others = lookAlikes(doc, text);
   return others.length > 0 ? { mistakes: others } : { doc, mistakes };
@@ -220,7 +220,10 @@ function documentOf(tokens: readonly CST.Token[], length: number): Document {
  * Measures the nesting depth and the largest mapping using the parser's first stage, which is iterative. The second
  * stage is recursive, and near the stack limit V8 may abort the process instead of throwing.
  */
-function extentOf(tokens: readonly CST.Token[]): { readonly depth: number; readonly fields: number } {
+function measureDepthAndFields(tokens: readonly CST.Token[]): {
+  readonly depth: number;
+  readonly fields: number;
+} {
   let [depth, fields] = [0, 0];
   const open: [CST.Token, number][] = tokens.map((token) => [token, 0]);
   for (let next = open.pop(); next !== undefined; next = open.pop()) {

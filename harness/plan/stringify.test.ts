@@ -12,7 +12,7 @@ import { resolvePlan } from './resolve.ts';
 import { scheduledFault } from './schedule-fields.ts';
 import { stringifyPlan } from './stringify.ts';
 import { catalogue as small } from './test-catalogue.ts';
-import { draws } from '../../testing/same-draws.ts';
+import { caseCount } from '../../testing/same-draws.ts';
 
 /** A catalogue whose `process` host supports every fault. */
 const catalogue: Catalogue = {
@@ -502,6 +502,6 @@ test('every printed plan parses back to an equal plan', () => {
       if ('problems' in resolved) throw new Error(formatProblems(resolved.problems));
       expect(resolved.plan).toEqual(plan);
     }),
-    { numRuns: draws(300) },
+    { numRuns: caseCount(300) },
   );
 });

@@ -7,7 +7,7 @@ import { isSimulator } from '../hosts/registry.ts';
 import { HEALTHY_SETTINGS } from '../hosts/sim/settings.ts';
 import { systemPathFor } from '../hosts/system.ts';
 import { hasImages } from '../programs/container-fields.ts';
-import { exploredAsWritten } from './exploration.ts';
+import { toWrittenExploration } from './exploration.ts';
 import { entryToFields } from './fault-fields.ts';
 import { writtenHolds } from './holds-field.ts';
 import type { Plan } from './plan.ts';
@@ -97,7 +97,7 @@ export function stringifyPlan(plan: Plan, folder?: string): string {
     expect: plan.expect === 'invalid' && plan.expectedFindings ? [...plan.expectedFindings] : plan.expect,
     ...(plan.onUnknown && { onUnknown: plan.onUnknown }),
     onViolation: plan.onViolation,
-    ...(plan.explore && { explore: exploredAsWritten(plan.explore, durations) }),
+    ...(plan.explore && { explore: toWrittenExploration(plan.explore, durations) }),
   };
   const doc = new Document(z.encode(planSchema, written), { aliasDuplicateObjects: false });
   // Omit fields that have no effect. Also omit the generated `system.name` of a program that has `system.at` or

@@ -58,7 +58,7 @@ const workloadShape = z
   });
 
 /** Returns the workload with defaults applied, or a one-line error message. */
-export function usableWorkload(name: string, exported: unknown): Workload | { readonly wrong: string } {
+export function validateUserWorkload(name: string, exported: unknown): Workload | { readonly wrong: string } {
   const read = workloadShape.safeParse(exported);
   if (read.success) return guardedWorkload(withWorkloadDefaults(name, exported as UserWorkload));
   const wrong = read.error.issues.map(

@@ -13,7 +13,7 @@ export async function workloadNamed({ name, own }: Pick<PlanWorkload, 'name' | '
   if (own !== undefined || !isSystemPath(name)) return workloadOf({ name, own });
   const exported = await importUserExport(absoluteSystem(name, process.cwd()), 'workload');
   // Imported lazily, so that threads without a custom module start faster.
-  const { usableWorkload } = await import('./user-workload.ts');
+  const { validateUserWorkload: usableWorkload } = await import('./user-workload.ts');
   const workload = usableWorkload(name, exported);
   if (!('wrong' in workload)) return workload;
   throw new SetupError(`${systemDisplayPath(name)} exports an invalid \`workload\`: ${workload.wrong}`);

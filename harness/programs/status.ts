@@ -1,5 +1,5 @@
 /** Reads a node's status from its response to a plan's `status` probe. */
-import { numberOf } from '../../checkers/invariants/status/observation.ts';
+import { parseNumber } from '../../checkers/invariants/status/observation.ts';
 import { valueAt } from '../../history/json.ts';
 import type { Json, NodeId, ProgramStatus } from '../../systems/contract.ts';
 import type { PrintedStatus, ProgramEnv } from '../../systems/program.ts';
@@ -85,7 +85,7 @@ export function statusFromJson(
   const leader = resolveLeader(leads, read('id'), context);
   const named = reported === undefined ? undefined : roleNamed(reported, fields, leaderRole);
   const role = leader === node ? leaderRole : (named ?? (leads === undefined ? undefined : 'follower'));
-  const [term, commit, commitTerm] = [read('term'), read('commit'), read('commitTerm')].map(numberOf);
+  const [term, commit, commitTerm] = [read('term'), read('commit'), read('commitTerm')].map(parseNumber);
   const [commitHash, group] = [read('commitHash'), read('group')].map(textOf);
   return {
     ...(role !== undefined && { role, leader: role === leaderRole ? node : leader }),

@@ -57,8 +57,8 @@ export function invalidKeys(checks: RunVerdict['checks']): readonly KeyDetails[]
 /** Returns the model that the run's operations were checked against, according to its plan. */
 export async function modelOf(folder: RunFolder): Promise<Model | undefined> {
   // Loaded on demand: `check` imports this module, and most histories have no plan.
-  const { catalogueToRead, loadPlan } = await import('../plan/index.ts');
-  const loaded = loadPlan(folder.plan, { set: [] }, await catalogueToRead(folder.plan));
+  const { catalogueWithoutModules, loadPlan } = await import('../plan/index.ts');
+  const loaded = loadPlan(folder.plan, { set: [] }, await catalogueWithoutModules(folder.plan));
   // Do not load a workload module named by the plan, since that would execute its code.
   if (!('plan' in loaded) || isSystemPath(loaded.plan.workload.name)) return undefined;
   return workloadOf(loaded.plan.workload).model;

@@ -3,7 +3,7 @@
  * summary in Markdown.
  */
 import { printable, printableLine } from '../words/printable.ts';
-import { failureLines, isRed, type RunStatus, type TestCase } from './test-case.ts';
+import { failureLines, isFailingStatus, type RunStatus, type TestCase } from './test-case.ts';
 
 const OUTCOME_SYMBOLS: { readonly [standing in RunStatus]: string } = {
   met: '✅',
@@ -22,7 +22,7 @@ const MAX_SUMMARY_BYTES = 1_000_000;
 
 /** Returns the workflow commands, one per line. */
 export function annotationCommands(cases: readonly TestCase[]): readonly string[] {
-  const red = cases.filter(({ standing }) => isRed(standing));
+  const red = cases.filter(({ status }) => isFailingStatus(status));
   const shown = red.length > MAX_ANNOTATIONS ? red.slice(0, MAX_ANNOTATIONS - 1) : red;
   const more = red.length - shown.length;
   return [
@@ -35,11 +35,11 @@ export function annotationCommands(cases: readonly TestCase[]): readonly string[
 }
 
 export function stepSummary(cases: readonly TestCase[]): string {
-  const done = cases.filter(({ standing }) => standing !== 'left out');
-  const met = done.filter(({ standing }) => standing === 'met').length;
+  const done = cases.filter(({ status }) => status !== 'left out');
+  const met = done.filter(({ status }) => status === 'met').length;
   const rows = cases.map(
-    ({ standing, suite, seed = '', headline, ops = '', seconds }) =>
-      `| ${OUTCOME_SYMBOLS[standing]} | ${escapeCell(suite)} | ${seed} | ${escapeCell(headline)} | ${ops} | ${seconds.toFixed(1)} s |`,
+    ({ status, suite, seed = '', headline, ops = '', seconds }) =>
+      `| ${OUTCOME_SYMBOLS[status]} | ${escapeCell(suite)} | ${seed} | ${escapeCell(headline)} | ${ops} | ${seconds.toFixed(1)} s |`,
   );
   const head = [
     `### Faultline: ${met} of ${done.length} as expected`,
@@ -51,7 +51,7 @@ export function stepSummary(cases: readonly TestCase[]): string {
   return fitFailures(
     MAX_SUMMARY_BYTES,
     head,
-    cases.filter(({ standing }) => isRed(standing)).map(failureText),
+    cases.filter(({ status }) => isFailingStatus(status)).map(failureText),
   );
 }
 

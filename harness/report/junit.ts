@@ -30,15 +30,15 @@ function testsuiteLines(cases: readonly TestCase[], started: Date): readonly str
   ];
 }
 
-function testcaseLines({ file, name, standing, headline, failure, seconds }: TestCase): readonly string[] {
+function testcaseLines({ file, name, status, headline, failure, seconds }: TestCase): readonly string[] {
   const head = `    <testcase name="${escapeAttribute(name)}" classname="${escapeAttribute(className(file))}" time="${seconds.toFixed(3)}"`;
-  if (standing === 'met') return [`${head}/>`];
-  if (standing === 'left out' || standing === 'allowed')
+  if (status === 'met') return [`${head}/>`];
+  if (status === 'left out' || status === 'allowed')
     return [`${head}><skipped message="${escapeAttribute(headline)}"/></testcase>`];
-  const element = standing === 'violated' || standing === 'unknown' ? 'failure' : 'error';
+  const element = status === 'violated' || status === 'unknown' ? 'failure' : 'error';
   return [
     `${head}>`,
-    `      <${element} type="${standing}" message="${escapeAttribute(headline)}">${escapeText(failureLines(failure).join('\n'))}</${element}>`,
+    `      <${element} type="${status}" message="${escapeAttribute(headline)}">${escapeText(failureLines(failure).join('\n'))}</${element}>`,
     '    </testcase>',
   ];
 }
@@ -49,7 +49,7 @@ function className(file: string): string {
 }
 
 function countAttributes(cases: readonly TestCase[]): string {
-  const standings = cases.map(({ standing }) => standing);
+  const standings = cases.map(({ status }) => status);
   const failures = standings.filter((one) => one === 'violated' || one === 'unknown').length;
   const errors = standings.filter((one) => one === 'failed' || one === 'not run').length;
   const time = cases.reduce((sum, { seconds }) => sum + seconds, 0);

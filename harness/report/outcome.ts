@@ -4,7 +4,13 @@ import type { CheckResult } from '../../checkers/types.ts';
 import type { Explanation } from '../explain/index.ts';
 import { hasOnlyKnownFindings, type RunVerdict } from '../store/verdict.ts';
 import { repeatsProof } from './proofs.ts';
-import { isRed, NO_FAILURE, type FailureSummary, type RunStatus, type TestCase } from './test-case.ts';
+import {
+  isFailingStatus,
+  NO_FAILURE,
+  type FailureSummary,
+  type RunStatus,
+  type TestCase,
+} from './test-case.ts';
 import { proofLines } from './terminal/verdict.ts';
 
 export interface ReportedRun {
@@ -71,9 +77,9 @@ export function runCase(run: ReportedRun): TestCase {
     file,
     suite: plan,
     name: `${plan}, seed ${seed}`,
-    standing,
+    status: standing,
     headline: headlineOf(run),
-    failure: isRed(standing) ? failureSummaryOf(run) : NO_FAILURE,
+    failure: isFailingStatus(standing) ? failureSummaryOf(run) : NO_FAILURE,
     seconds,
     seed,
     ops: verdict?.ops,

@@ -1,5 +1,5 @@
 /** Selects the operations most relevant to a violation, whose messages are worth showing. */
-import type { EverywhereDetails } from '../../checkers/objects/convergence.ts';
+import type { ConvergenceDetails } from '../../checkers/objects/convergence.ts';
 import type { RunVerdict } from '../store/verdict.ts';
 import { invalidKeys } from './counterexample.ts';
 
@@ -11,7 +11,7 @@ export function relevantOps(checks: RunVerdict['checks']): readonly number[] {
   const others = operations.filter(({ invoke, needed }) => invoke !== blocked && needed !== false);
   const everywhere = checks.find(({ checker, verdict }) => checker === 'everywhere' && verdict === 'invalid');
   // The cast is safe: `details` has the type that the checker documents for its result.
-  const details = everywhere?.details as unknown as EverywhereDetails | null | undefined;
+  const details = everywhere?.details as unknown as ConvergenceDetails | null | undefined;
   return (
     [
       ...(blocked === undefined ? [] : [blocked]),

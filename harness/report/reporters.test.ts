@@ -6,7 +6,7 @@ import type { RunVerdict } from '../store/verdict.ts';
 import * as github from './github.ts';
 import * as junit from './junit.ts';
 import { runCase, runStatusOf, type ReportedRun } from './outcome.ts';
-import { isRed } from './test-case.ts';
+import { isFailingStatus } from './test-case.ts';
 
 const annotations = (runs: readonly ReportedRun[]) => github.annotationCommands(runs.map(runCase));
 const stepSummary = (runs: readonly ReportedRun[]) => github.stepSummary(runs.map(runCase));
@@ -148,7 +148,7 @@ test('only expected verdicts pass; skipped runs and allowed unknowns do not fail
     'left out',
     'allowed',
   ]);
-  expect(allRuns.map((one) => isRed(runStatusOf(one)))).toEqual([
+  expect(allRuns.map((one) => isFailingStatus(runStatusOf(one)))).toEqual([
     false,
     true,
     true,

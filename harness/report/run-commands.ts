@@ -15,20 +15,20 @@ export interface RunCommand {
 }
 
 /** Returns a path as a word of a command that is typed in the current directory. */
-export function pathWord(path: string): string {
+export function formatPathArgument(path: string): string {
   const near = relative(process.cwd(), path) || '.';
   return shellWord(near.startsWith('-') ? `./${near}` : near);
 }
 
 /** `signature` selects one of the run's findings. Returns no commands for a run without findings. */
-export function examiningCommands(folder: RunFolder, verdict: RunVerdict, signature?: string): RunCommand[] {
+export function diagnosticCommands(folder: RunFolder, verdict: RunVerdict, signature?: string): RunCommand[] {
   const findings = findingsOf(verdict);
   if (findings.length === 0) return [];
   const choice = signature !== undefined && findings.length > 1 ? ` --finding ${shellWord(signature)}` : '';
   const command = (verb: string, purpose: string, options = ''): RunCommand => ({
     verb,
     purpose,
-    line: `faultline ${verb} ${pathWord(realpathSync(folder.path))}${options}`,
+    line: `faultline ${verb} ${formatPathArgument(realpathSync(folder.path))}${options}`,
   });
   return [
     ...(existsSync(folder.shrink) ? [] : [command('shrink', 'Shrink', choice)]),

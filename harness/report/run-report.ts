@@ -25,10 +25,10 @@ import { logFilesIn } from './node-logs.ts';
 import type { RunData } from './page/data.ts';
 import { drawnProofs } from './proofs.ts';
 import { relevantOps } from './relevant-ops.ts';
-import { examiningCommands } from './run-commands.ts';
+import { diagnosticCommands } from './run-commands.ts';
 import { Series } from './series.ts';
-import { shorterThan } from './shorter.ts';
-import { stacksOf } from './stacks.ts';
+import { truncatedHistoryWarning } from './shorter.ts';
+import { readStackLines } from './stacks.ts';
 
 /** The number of message diagrams for a violation without a counterexample. Each one reads the whole message log. */
 const MAX_DIAGRAMS = 3;
@@ -41,7 +41,7 @@ export class NoRunError extends Error {
 }
 
 /** Returns the run's page as HTML. Throws `NoRunError`, `HistoryFormatError` and file system errors. */
-export async function reportOf(
+export async function renderRunReport(
   folder: RunFolder,
   links: Links = savedLinks(join(folder.path, REPORT_FILE)),
 ): Promise<string> {
@@ -72,9 +72,9 @@ export async function reportOf(
         purpose: line.startsWith('faultline replay') ? 'Replay' : 'Run again',
         line,
       })),
-      ...examiningCommands(folder, verdict),
+      ...diagnosticCommands(folder, verdict),
     ],
-    stacks: stacksOf(folder.path),
+    stacks: readStackLines(folder.path),
     why: readWhy(folder.path),
     proofs: drawnProofs(verdict.checks),
     logs: selectLogs(folder.nodes, logEpochOf(folder.path, verdict) ?? 0, timesOfInterest(run)),
@@ -129,7 +129,7 @@ function checksOf(verdict: RunVerdict, invoked: number): RunPage['checks'] {
   const checks = verdict.checks
     .toSorted((a, b) => rank(b) - rank(a))
     .map((check) => ({ ...check, summary: truncateText(check.summary) }));
-  const summary = shorterThan(verdict, invoked);
+  const summary = truncatedHistoryWarning(verdict, invoked);
   return summary === undefined ? checks : [...checks, { checker: 'history', verdict: 'unknown', summary }];
 }
 

@@ -4,6 +4,6 @@ import { stackLines } from '../hosts/lockstep/stacks/stack-text.ts';
 import { isSafeFile } from '../store/run-files.ts';
 
 /** Returns the stacks of a run's crashes, deadlocks, spins and stalls as lines of text. */
-export function stacksOf(folder: string): readonly string[] {
+export function readStackLines(folder: string): readonly string[] {
   return stackLines(isSafeFile(folder, join(folder, STACKS_FILE)) ? readDumps(folder) : [], folder);
 }

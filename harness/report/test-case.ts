@@ -23,7 +23,7 @@ export interface TestCase {
   readonly file: string;
   readonly suite: string;
   readonly name: string;
-  readonly standing: RunStatus;
+  readonly status: RunStatus;
   /** A one-line result. */
   readonly headline: string;
   readonly failure: FailureSummary;
@@ -35,7 +35,7 @@ export interface TestCase {
 
 export const NO_FAILURE: FailureSummary = { reasons: [], proof: [], commands: [], folder: undefined };
 
-export function isRed(standing: RunStatus): boolean {
+export function isFailingStatus(standing: RunStatus): boolean {
   return standing !== 'met' && standing !== 'allowed' && standing !== 'left out';
 }
 
@@ -54,7 +54,7 @@ export function findingCase(
   return {
     ...place,
     name: signatureOf(finding),
-    standing: isKnown ? 'allowed' : 'violated',
+    status: isKnown ? 'allowed' : 'violated',
     headline: `${isKnown ? 'known: ' : ''}${finding.checker}: ${finding.summary}`,
     failure,
     seconds: 0,

@@ -1,7 +1,7 @@
 /** A branch keeps the run before its time, and draws the rest anew. */
 import { expect, test } from 'vitest';
 import { isClientOp, type Op } from '../../history/op.ts';
-import { branched } from '../../nemesis/branching.ts';
+import { withBranch } from '../../nemesis/branching.ts';
 import { findExecutable } from '../hosts/executables.ts';
 import { keepTracers, lockstepAvailability } from '../hosts/lockstep/index.ts';
 import { loadCatalogue, resolvePlan, stringifyPlan, type Plan } from '../plan/index.ts';
@@ -43,8 +43,8 @@ const requestsOf = (history: readonly Op[]): readonly string[] =>
   history.filter((op) => isClientOp(op) && op.type === 'invoke').map(({ f, key }) => `${f} ${key}`);
 
 async function expectBranches(plan: Plan, first: number, second: number): Promise<void> {
-  const once = branched(plan, { at: first, seed: 7 });
-  const twice = branched(once, { at: second, seed: 8 });
+  const once = withBranch(plan, { at: first, seed: 7 });
+  const twice = withBranch(once, { at: second, seed: 8 });
   const [original, child, grandchild] = [
     await historyOf(plan),
     await historyOf(once),
@@ -77,7 +77,7 @@ test('no fault starts after a branch with `faults: false`', async () => {
   const plan = planOf(SIMULATED_PLAN);
   const [original, calm] = [
     await historyOf(plan),
-    await historyOf(branched(plan, { at: 1200, seed: 7, faults: false })),
+    await historyOf(withBranch(plan, { at: 1200, seed: 7, faults: false })),
   ];
   expect(faultStarts(opsBetween(original, 1200))).not.toEqual([]);
   expect(faultStarts(calm)).toEqual(faultStarts(opsBetween(original, 0, 1200)));

@@ -7,7 +7,7 @@
 import { branchingOf, type Branching } from '../../nemesis/branching.ts';
 import { CLIENTS } from '../../nemesis/host.ts';
 import {
-  inLanes,
+  assignLanes,
   runNemesis,
   runSchedule,
   type BrokenLink,
@@ -38,7 +38,7 @@ import { PerSecondStats } from './per-second-stats.ts';
 import { restartAgain } from './second-restart.ts';
 import { seedOf } from './seeds.ts';
 import { watchSteps } from './step-limit.ts';
-import { randomOf, subSeed, type Random } from '../../nemesis/random.ts';
+import { createRandom, subSeed, type Random } from '../../nemesis/random.ts';
 import {
   needsFrequentPolls,
   POLL_INTERVAL_MS,
@@ -211,10 +211,10 @@ function injectFaults(
     signal,
     onEvent,
     live,
-    schedule = plan.schedule && inLanes(plan.schedule),
+    schedule = plan.schedule && assignLanes(plan.schedule),
   }: ExperimentOptions & EventReporter,
   { replies, clients }: Pick<NemesisContext, 'replies' | 'clients'>,
-  onHand: (hand: ManualFaults) => void,
+  onManualFaults: (hand: ManualFaults) => void,
 ): Promise<readonly RecordedFault[]> {
   const start = timeline.now();
   const setting = {
@@ -237,7 +237,7 @@ function injectFaults(
     },
     signal,
     ...(live && {
-      onHand,
+      onManualFaults,
       onLinks: (links: readonly BrokenLink[]) => onEvent({ kind: 'links', links, ms: timeline.now() }),
     }),
   };
@@ -282,7 +282,7 @@ function createRunHandle(
  * variation elsewhere.
  */
 function scatterRandomOf(plan: Plan, branching: Branching | undefined): Random | undefined {
-  return isSimulator(plan.host) ? undefined : randomOf(seedOf(plan, 'workload', 'times'), branching);
+  return isSimulator(plan.host) ? undefined : createRandom(seedOf(plan, 'workload', 'times'), branching);
 }
 
 /**
@@ -305,7 +305,10 @@ function makeLoad(
   const workload = adaptWorkload(system, asked, keys);
   const clientSeed = seedOf(plan, 'workload', CLIENTS);
   const branching = branchingOf(plan.branches, () => timeline.now());
-  const drawn = workload.generator(plan.workload, randomOf(seedOf(plan, 'workload', 'workload'), branching));
+  const drawn = workload.generator(
+    plan.workload,
+    createRandom(seedOf(plan, 'workload', 'workload'), branching),
+  );
   const generator = retriesFinalReadsForAppends(plan) ? awaitingAppends(drawn) : drawn;
   for (const { f, key, value } of operations ?? []) {
     generator.listed?.({ f, ...(key !== undefined && { key }), ...(value !== undefined && { value }) });

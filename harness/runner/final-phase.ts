@@ -127,7 +127,7 @@ export function longestDuration(plan: Plan): number {
 
 /** Returns the delay and the number of extra rounds of final reads that the plan's checks require. */
 function extraReadRounds({ checks }: Plan): { readonly after: number; readonly times: number } {
-  const asked = checks.flatMap((check) => checkersByName[check].readsAgain ?? []);
+  const asked = checks.flatMap((check) => checkersByName[check].finalReadRepeats ?? []);
   return {
     after: Math.max(0, ...asked.map(({ after }) => after)),
     times: Math.max(0, ...asked.map(({ times }) => times)),

@@ -1,12 +1,12 @@
 import { expect, test } from 'vitest';
-import { randomOf } from '../../nemesis/random.ts';
+import { createRandom } from '../../nemesis/random.ts';
 import { workloads } from '../../workloads/index.ts';
 import { GeneratedSource } from './generated-source.ts';
 
 /** Returns the due times in ms of `count` operations at 100 per second. */
 function dueTimes(count: number, seed?: number): number[] {
-  const generator = workloads['kv']!.generator({ keys: 3, ops: { get: 1 } }, randomOf(1));
-  const source = new GeneratedSource(generator, 100, seed === undefined ? undefined : randomOf(seed));
+  const generator = workloads['kv']!.generator({ keys: 3, ops: { get: 1 } }, createRandom(1));
+  const source = new GeneratedSource(generator, 100, seed === undefined ? undefined : createRandom(seed));
   const times: number[] = [];
   for (let now = 0; times.length < count;) {
     const next = source.next(now, [{ client: 0, process: 0 }]);
@@ -32,8 +32,8 @@ test('scattered operations keep the rate, include bursts, and have the same time
 });
 
 test('scattered operations go to the client that has waited longest', () => {
-  const generator = workloads['kv']!.generator({ keys: 3, ops: { get: 1 } }, randomOf(1));
+  const generator = workloads['kv']!.generator({ keys: 3, ops: { get: 1 } }, createRandom(1));
   const idle = [0, 1, 2].map((client) => ({ client, process: client }));
-  expect(new GeneratedSource(generator, Infinity, randomOf(1)).next(0, idle)).toMatchObject({ by: 0 });
+  expect(new GeneratedSource(generator, Infinity, createRandom(1)).next(0, idle)).toMatchObject({ by: 0 });
   expect(new GeneratedSource(generator, Infinity).next(0, idle)).toMatchObject({ by: 2 });
 });

@@ -11,7 +11,7 @@ import { GeneratedSource } from './generated-source.ts';
 import { ScriptedSource } from './listed-source.ts';
 import { Load } from './load.ts';
 import { RealTime } from './real-time.ts';
-import { randomOf } from '../../nemesis/random.ts';
+import { createRandom } from '../../nemesis/random.ts';
 import type { OperationSource } from './source.ts';
 
 // These tests use fake timers, so ten seconds are exact and pass instantly.
@@ -47,7 +47,7 @@ function loadOf(
   };
   const system = { createClient: () => client } as unknown as System;
   const workload = workloads['kv']!;
-  const generator = workload.generator({ keys: 3, ops: { get: 1, put: 1 } }, randomOf(1));
+  const generator = workload.generator({ keys: 3, ops: { get: 1, put: 1 } }, createRandom(1));
   return new Load({
     system,
     config: { bugs: [], options: {} },
@@ -379,7 +379,7 @@ function programLoad(createClient: System['createClient'], onFailure?: (error: u
     system: { program: {}, createClient } as unknown as System,
     config: { bugs: [], options: {} },
     workload,
-    source: new GeneratedSource(workload.generator({ keys: 1, ops: { add: 1 } }, randomOf(1)), 100),
+    source: new GeneratedSource(workload.generator({ keys: 1, ops: { add: 1 } }, createRandom(1)), 100),
     clients: 2,
     opTimeout: 1000,
     timeline: new RealTime(),

@@ -6,7 +6,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { expect, onTestFinished, test } from 'vitest';
-import { draws } from '../../testing/same-draws.ts';
+import { caseCount } from '../../testing/same-draws.ts';
 import { loadCatalogue, loadPlan } from '../plan/index.ts';
 import { runPlan } from './run.ts';
 
@@ -30,7 +30,7 @@ test(
   'each seed gives the same history in two different processes and in a run folder',
   { tags: ['deep'] },
   async () => {
-    const seeds = draws(50);
+    const seeds = caseCount(50);
     // The second process has other heap and JIT settings and starts at a later seed. None of that may affect a history.
     const [one, two] = await Promise.all([
       fingerprints(1, seeds),

@@ -8,7 +8,7 @@ import { expect, test } from 'vitest';
 import { loadCatalogue, stringifyPlan } from '../plan/index.ts';
 import { resolvePlan } from '../plan/resolve.ts';
 import { simulate } from './run-in-memory.ts';
-import { draws } from '../../testing/same-draws.ts';
+import { caseCount } from '../../testing/same-draws.ts';
 
 const catalogue = await loadCatalogue();
 
@@ -87,7 +87,7 @@ test('any plan that loads can be saved, run and replayed', async () => {
       const [run, replayed] = [await simulate(first.plan), await simulate(again.plan)];
       expect(replayed.history).toEqual(run.history);
     }),
-    { numRuns: draws(15) }, // counts only valid plans; invalid ones are generated again
+    { numRuns: caseCount(15) }, // counts only valid plans; invalid ones are generated again
   );
 });
 

@@ -6,7 +6,7 @@ import type { FolderAlias } from '../hosts/lockstep/protocol.ts';
 import { sandboxEnvironment } from '../hosts/sandbox/enter.ts';
 import { isSystemPath } from '../hosts/system.ts';
 import type { Plan } from '../plan/index.ts';
-import { inheritedBy } from '../plan/inherit-field.ts';
+import { inheritedVariablePatterns } from '../plan/inherit-field.ts';
 import { isWithin, locateProject, projectOf, withFolderReplaced } from '../store/project.ts';
 import { readSurroundings, writeSurroundings, type Surroundings } from '../store/surroundings.ts';
 import type { ReplaySettings } from './executor.ts';
@@ -41,7 +41,9 @@ export function recordSurroundings(
   const { recorded, project, alias } = locateProjectFor(planFolderOf(plan), place);
   const shown = replaceFolder({ plan, env }, alias);
   // A recording lists its variables, also if it was made before plans could.
-  const inherited = recorded?.environment ? shown.env : variablesMatching(shown.env, inheritedBy(plan));
+  const inherited = recorded?.environment
+    ? shown.env
+    : variablesMatching(shown.env, inheritedVariablePatterns(plan));
   const environment = isTraced
     ? tracedEnvironment(inherited, { recorded: recorded?.environment, usesOwnVariables })
     : undefined;

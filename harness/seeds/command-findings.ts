@@ -1,7 +1,7 @@
 /** Derives the findings of a command from how it ended and what it printed. */
 import { stripVTControlCharacters } from 'node:util';
 import { crashReportsIn, type CrashReport } from '../../checkers/run/crash-reports.ts';
-import { shownLine } from '../../checkers/run/log-lines.ts';
+import { formatLogLine } from '../../checkers/run/log-lines.ts';
 import { kindOfQuote } from '../../checkers/run/log-template.ts';
 import type { TracerEnd } from '../hosts/lockstep/protocol.ts';
 import { readLogLines } from '../judge/logs.ts';
@@ -150,7 +150,7 @@ function lastAndErrorLines(lines: Iterable<string>): {
     if (text.trim() !== '' && tail.push({ text, number: count }) > MAX_ERROR_DISTANCE) tail.shift();
   }
   const shown = tail.map(({ text, number }) => ({
-    text: shownLine(text.replaceAll('\t', ' ').trimEnd()),
+    text: formatLogLine(text.replaceAll('\t', ' ').trimEnd()),
     number,
   }));
   return {

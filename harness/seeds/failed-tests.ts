@@ -1,5 +1,5 @@
 /** Recognizes the failed tests in the output of common test runners. */
-import { shownLine } from '../../checkers/run/log-lines.ts';
+import { formatLogLine } from '../../checkers/run/log-lines.ts';
 
 export interface FailedTest {
   readonly name: string;
@@ -102,19 +102,19 @@ export function parseFailedTests(output: Iterable<string>): FailedTests {
       [running, hasEnded] = [undefined, false];
     }
     if (runner !== undefined && tests.size < MAX_TESTS) {
-      const test = tests.get(name) ?? { name: shownLine(name), cause: undefined };
+      const test = tests.get(name) ?? { name: formatLogLine(name), cause: undefined };
       const earlier = recent
         .map((one) => runner.causeBefore?.exec(one)?.[1])
         .findLast((cause) => cause !== undefined);
       const cause = given ?? earlier;
-      if (cause !== undefined) test.cause ??= shownLine(cause);
+      if (cause !== undefined) test.cause ??= formatLogLine(cause);
       tests.set(name, test);
       open = runner.causeAfter && { test, after: runner.causeAfter };
       recent = [];
     } else if (TEST_BOUNDARY.test(line)) [open, recent] = [undefined, []];
     else {
       const cause = open?.after.exec(line)?.[1];
-      if (cause !== undefined) open!.test.cause ??= shownLine(cause);
+      if (cause !== undefined) open!.test.cause ??= formatLogLine(cause);
       // A line that belongs to the previous failure must not explain the next one.
       else if (recent.push(line) > CONTEXT_LINES)
         [open, recent] = [undefined, recent.slice(CONTEXT_LINES / 2)];

@@ -4,7 +4,7 @@
  * then be removed.
  */
 import { isClientOp, type Op } from '../../history/op.ts';
-import { keysOf } from '../plan/fill-in.ts';
+import { requiredKeyCount } from '../plan/fill-in.ts';
 import { nanoseconds, scheduledFault, type Plan, type PlanOperation } from '../plan/index.ts';
 import { KEY_PATTERN } from '../plan/operation-fields.ts';
 import { hasValidTimes, type Fault } from './change.ts';
@@ -22,7 +22,7 @@ export function explicitPlan({ plan, run }: FailingRun): Plan {
     ...plan,
     // Raise `keys` if necessary, because some workloads add keys during the run.
     ...(canBeListed && {
-      workload: { ...plan.workload, keys: Math.max(keys, keysOf(operations)), operations },
+      workload: { ...plan.workload, keys: Math.max(keys, requiredKeyCount(operations)), operations },
     }),
     nemesis: [],
     schedule:

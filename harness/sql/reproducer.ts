@@ -6,7 +6,7 @@ import { titleOf } from '../../checkers/transactions/explain.ts';
 import type { RequestedLevel } from '../../checkers/transactions/levels.ts';
 import { Transactions, type TransactionsDetails } from '../../checkers/transactions/transactions.ts';
 import type { Json, Op } from '../../history/op.ts';
-import { randomOf } from '../../nemesis/random.ts';
+import { createRandom } from '../../nemesis/random.ts';
 import type { SentStatement } from '../../systems/contract.ts';
 import { isReadStep } from '../../systems/programs/kit/outcome.ts';
 import { resultOfRead } from '../../systems/programs/sql/transaction.ts';
@@ -130,7 +130,7 @@ function orderStatements(
   transactions: readonly RecordedTransaction[],
   order: number,
 ): readonly ReproducerStep[] {
-  const random = randomOf(order);
+  const random = createRandom(order);
   const timed = transactions.flatMap(({ session: settings, statements }, owner) => {
     const session = `S${owner}`;
     const last = statements.at(-1)!;

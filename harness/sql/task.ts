@@ -29,7 +29,7 @@ export async function performTask(
 ): Promise<SqlResults[SqlTask['kind']]> {
   if (!isSqlSystem(system)) throw new SetupError('this system has no SQL client');
   const database = system.sql.database();
-  const node = await database.writer(env);
+  const node = await database.findWritableNode(env);
   const server = { dialect: database.dialect, connect: () => database.connect(env, node) };
   switch (task.kind) {
     case 'isolation':

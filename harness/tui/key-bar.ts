@@ -3,13 +3,13 @@ import { span, widthOf, type Line, type Span } from './spans.ts';
 
 export interface KeyHint {
   readonly key: string;
-  readonly does: string;
+  readonly description: string;
 }
 
 export function keyBar(hints: readonly KeyHint[], width: number): Line {
   const shown: Span[] = [];
-  for (const { key, does } of hints) {
-    const next = [span(shown.length === 0 ? ' ' : '  '), span(key, 'bold'), span(` ${does}`)];
+  for (const { key, description } of hints) {
+    const next = [span(shown.length === 0 ? ' ' : '  '), span(key, 'bold'), span(` ${description}`)];
     if (widthOf(shown) + widthOf(next) > width) break;
     shown.push(...next);
   }

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { FOLLOW_END, applyScrollKey, AT_TOP, topOf, type Scroll } from './scroll.ts';
+import { FOLLOW_END, applyScrollKey, AT_TOP, firstVisibleIndex, type Scroll } from './scroll.ts';
 
 const scrollAt = (top: number): Scroll => ({ kind: 'at', top });
 
@@ -9,7 +9,7 @@ test.each<readonly [string, Scroll, number, number, number]>([
   ['a fixed position', scrollAt(20), 100, 10, 20],
   ['a position beyond the end', scrollAt(99), 100, 10, 90],
 ])('the top row of a scrolled list is computed for %s', (_, scroll, length, height, top) =>
-  expect(topOf(scroll, length, height)).toBe(top),
+  expect(firstVisibleIndex(scroll, length, height)).toBe(top),
 );
 
 test.each<readonly [string, Scroll, Scroll | undefined]>([

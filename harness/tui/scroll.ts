@@ -5,7 +5,7 @@ export const FOLLOW_END: Scroll = { kind: 'follow' };
 export const AT_TOP: Scroll = { kind: 'at', top: 0 };
 
 /** Returns the index of the first visible item, for a list of `length` items in `height` rows. */
-export function topOf(scroll: Scroll, length: number, height: number): number {
+export function firstVisibleIndex(scroll: Scroll, length: number, height: number): number {
   const last = Math.max(0, length - height);
   return scroll.kind === 'follow' ? last : Math.max(0, Math.min(scroll.top, last));
 }
@@ -17,7 +17,7 @@ export function applyScrollKey(
   length: number,
   height: number,
 ): Scroll | undefined {
-  const top = topOf(scroll, length, height);
+  const top = firstVisibleIndex(scroll, length, height);
   const page = Math.max(1, height - 1);
   const to: Readonly<Record<string, number>> = {
     up: top - 1,

@@ -1,6 +1,6 @@
 /** The analysis of made-up failures whose causes are known. */
 import { expect, onTestFinished, test, vi } from 'vitest';
-import { randomOf, subSeed } from '../../nemesis/random.ts';
+import { createRandom, subSeed } from '../../nemesis/random.ts';
 import type { Why } from '../store/why.ts';
 import { analyze } from './analysis.ts';
 import { fewestFactors } from './reducers.ts';
@@ -38,7 +38,7 @@ async function analyzeModel(model: FailureModel): Promise<Why> {
   const observe = (run: Case): Observation => {
     const changedAt = run.parts.length === parts.length ? END_TIME : disturbs;
     const keptUntil = Math.min(run.branches?.[0]?.at ?? END_TIME, changedAt);
-    const draw = randomOf(subSeed(1, JSON.stringify(run))).int(1000) / 1000;
+    const draw = createRandom(subSeed(1, JSON.stringify(run))).int(1000) / 1000;
     const outcome = keptUntil >= END_TIME || draw < chance(run.parts, keptUntil) ? 'failed' : 'passed';
     const prefixUntil = (at: number): string =>
       keepsPrefix && at <= keptUntil ? 'recorded' : JSON.stringify(run);

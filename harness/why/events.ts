@@ -1,5 +1,5 @@
 /** What a recorded run did in a span of time. */
-import { describeUndone, hasLostData, lossesIn } from '../../checkers/run/data-losses.ts';
+import { describeUndone, hasLostData, parseLosses } from '../../checkers/run/data-losses.ts';
 import { memberOf } from '../../history/json.ts';
 import { excerpt } from '../../history/notation.ts';
 import { isClientOp, type Op } from '../../history/op.ts';
@@ -35,7 +35,7 @@ function lossEvents(history: readonly Op[], start: Op, at: number): WhyEvent[] {
   const end = history.find(
     ({ index, process, type }) => index > start.index && process === start.process && type !== 'invoke',
   );
-  return lossesIn(memberOf(end?.value, 'evidence') ?? null)
+  return parseLosses(memberOf(end?.value, 'evidence') ?? null)
     .filter(hasLostData)
     .map((loss) => ({
       at,

@@ -3,7 +3,7 @@
  * shows nothing, because any change gives another schedule. So the factors that remain after a reduction are tested with
  * new seeds, in pairs of runs that differ only in the factor.
  */
-import { branched } from '../../nemesis/branching.ts';
+import { withBranch } from '../../nemesis/branching.ts';
 import type { Tally, WhyFactor } from '../store/why.ts';
 import type { Experiments } from './experiments.ts';
 import { addToTally, failsMoreOften, NO_RUNS } from './significance.ts';
@@ -70,7 +70,8 @@ function createAttempt<Case extends Branchable>(experiments: Experiments<Case>):
   const tries = isDeterministic ? (isCheap ? RUN_COUNTS.cheap : RUN_COUNTS.costly).tries : 1;
   return async (candidate, since) => {
     for (let nth = 0; nth < (since === undefined ? 1 : tries) && !experiments.isOver; nth++) {
-      const tried = nth === 0 ? candidate : branched(candidate, { at: since!, seed: experiments.newSeed() });
+      const tried =
+        nth === 0 ? candidate : withBranch(candidate, { at: since!, seed: experiments.newSeed() });
       const observation = await experiments.run(tried);
       if (observation?.outcome === 'failed') return { case: tried, observation };
     }
@@ -94,9 +95,9 @@ async function runTests<Case extends Branchable>(
     for (const test of tests.filter(isOpen)) {
       if (experiments.isOver) return;
       const branch = { at: test.times[0]!, seed };
-      const without = await experiments.run(branched(test.factor.remove(test.context), branch));
+      const without = await experiments.run(withBranch(test.factor.remove(test.context), branch));
       if (without?.outcome !== 'failed' && !shared.has(branch.at))
-        shared.set(branch.at, await experiments.run(branched(test.context, branch)));
+        shared.set(branch.at, await experiments.run(withBranch(test.context, branch)));
       addPair(test, shared.get(branch.at), without);
     }
   }

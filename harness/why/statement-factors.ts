@@ -1,7 +1,7 @@
 /** The forms of SQL statements as factors. */
 import type { SystemTraits } from '../../systems/contract.ts';
 import { FORM_GROUPS } from '../../systems/programs/sql/catalogue.ts';
-import { namesIn, PLAN_FORM, selectForms } from '../../systems/programs/sql/settings.ts';
+import { parseStatementNames, PLAN_FORM, selectForms } from '../../systems/programs/sql/settings.ts';
 import { isSqlSystem } from '../../systems/programs/sql/system.ts';
 import type { Plan } from '../plan/index.ts';
 import { fewestFactors } from './reducers.ts';
@@ -28,7 +28,7 @@ export function statementReducers(system: SystemTraits, plan: Plan): readonly Re
   const without = (of: Plan, name: string): Plan => {
     const { options } = of.system;
     const isOriginal = STATEMENT_OPTIONS.every((option) => options[option] === plan.system.options[option]);
-    const names = (isOriginal ? used : namesIn(String(options['statements']))).filter(
+    const names = (isOriginal ? used : parseStatementNames(String(options['statements']))).filter(
       (other) => other !== name,
     );
     const statements = names.length === 0 ? 'basic' : names.join(', ');

@@ -6,7 +6,7 @@ import { isObject } from '../json.ts';
 import { HistoryFormatError } from '../malformed.ts';
 import { excerpt } from '../notation.ts';
 import type { Json } from '../op.ts';
-import { callOf, RESULT_FIELDS, VALUE_FIELDS } from './call.ts';
+import { parseCall, RESULT_FIELDS, VALUE_FIELDS } from './call.ts';
 import { FieldError } from './field-error.ts';
 import { Members, type RecordField } from './members.ts';
 import type { Operations } from './operations.ts';
@@ -41,15 +41,15 @@ export function isCallEvent(members: Members): boolean {
 export function isInvocationWithId(members: Members): boolean {
   return (
     INVOKE_TYPE.test(String(members.get('type'))) &&
-    ID_FIELDS.some((name) => members.named(name) !== undefined)
+    ID_FIELDS.some((name) => members.valueByName(name) !== undefined)
   );
 }
 
 function kindField(members: Members): string | undefined {
   return KIND_FIELDS.find((name) => {
-    const value = members.named(name);
+    const value = members.valueByName(name);
     // Porcupine's `Event` has `Kind: false` for a call and `true` for a return.
-    if (typeof value === 'boolean') return name === 'kind' && members.named('id') !== undefined;
+    if (typeof value === 'boolean') return name === 'kind' && members.valueByName('id') !== undefined;
     return typeof value === 'string' && (CALL_KIND.test(value.trim()) || RETURN_KIND.test(value.trim()));
   });
 }
@@ -68,28 +68,33 @@ export class CallEvents {
 
   /** Throws `FieldError`. */
   push(members: Members, line: number): void {
-    const named = kindField(members) ?? KIND_FIELDS.find((name) => members.named(name) !== undefined);
-    const kind = named === undefined ? undefined : members.named(named);
+    const named = kindField(members) ?? KIND_FIELDS.find((name) => members.valueByName(name) !== undefined);
+    const kind = named === undefined ? undefined : members.valueByName(named);
     const word = String(kind).trim();
     const isCall = kind === false || CALL_KIND.test(word) || INVOKE_TYPE.test(word);
     if (!isCall && kind !== true && !RETURN_KIND.test(word) && !OUTCOME_TYPE.test(word))
       throw new FieldError(`expected a call or a return as before, but found ${excerpt(kind)}`);
-    const id = ID_FIELDS.find((name) => members.named(name) !== undefined);
+    const id = ID_FIELDS.find((name) => members.valueByName(name) !== undefined);
     const all = members.fields();
     const fields = all
-      .filter(({ plain }) => plain !== named && plain !== id && !TIME_FIELD.test(plain))
+      .filter(
+        ({ normalizedName }) =>
+          normalizedName !== named && normalizedName !== id && !TIME_FIELD.test(normalizedName),
+      )
       // In Porcupine's events, `Value` holds the input of a call and the output of a return.
       .map((field) =>
-        field.plain === 'value' && typeof kind === 'boolean'
+        field.normalizedName === 'value' && typeof kind === 'boolean'
           ? renameField(field, isCall ? 'input' : 'output')
           : field,
       );
-    if (OUTCOME_TYPE.test(word)) fields.push({ name: 'type', plain: 'type', value: word.replace(':', '') });
+    if (OUTCOME_TYPE.test(word))
+      fields.push({ name: 'type', normalizedName: 'type', value: word.replace(':', '') });
     this.#events.push({
       isCall,
-      id: id === undefined ? undefined : members.named(id),
+      id: id === undefined ? undefined : members.valueByName(id),
       process: members.get('process'),
-      time: all.find(({ plain, value }) => TIME_FIELD.test(plain) && !isBlank(value))?.value,
+      time: all.find(({ normalizedName, value }) => TIME_FIELD.test(normalizedName) && !isBlank(value))
+        ?.value,
       fields,
       line,
     });
@@ -146,22 +151,27 @@ export class CallEvents {
 
   /** Returns the record of the whole operation. The result and the outcome in a call are only placeholders. */
   #joinEvents(call: Event, answer: Event | undefined): Members {
-    const asked = call.fields.filter(({ plain }) => !isOutcomeName(plain) && !RESULT_FIELDS.includes(plain));
-    const isRead = callOf(membersOf(asked), this.#options).kind === 'read';
-    const argument = asked.find(({ plain }) => VALUE_FIELDS.includes(plain));
+    const asked = call.fields.filter(
+      ({ normalizedName }) => !isOutcomeName(normalizedName) && !RESULT_FIELDS.includes(normalizedName),
+    );
+    const isRead = parseCall(membersOf(asked), this.#options).kind === 'read';
+    const argument = asked.find(({ normalizedName }) => VALUE_FIELDS.includes(normalizedName));
     const kept = asked.filter((field) => !isRead || field !== argument);
     const hasResult = answer?.fields.some(
-      ({ plain, value }) => RESULT_FIELDS.includes(plain) && !isBlank(value),
+      ({ normalizedName, value }) => RESULT_FIELDS.includes(normalizedName) && !isBlank(value),
     );
     const answered = (answer?.fields ?? []).flatMap((field): RecordField[] => {
-      const { plain, value } = field;
-      const earlier = kept.find((other) => other.plain === plain && !isBlank(other.value));
-      if (earlier === undefined) return RESULT_FIELDS.includes(plain) && !hasResult && !isRead ? [] : [field];
+      const { normalizedName, value } = field;
+      const earlier = kept.find((other) => other.normalizedName === normalizedName && !isBlank(other.value));
+      if (earlier === undefined)
+        return RESULT_FIELDS.includes(normalizedName) && !hasResult && !isRead ? [] : [field];
       if (earlier !== argument || hasResult || isBlank(value) || value === 0) return [];
       return JSON.stringify(value) === JSON.stringify(earlier.value) ? [] : [renameField(field, 'result')];
     });
     return membersOf([
-      ...kept.filter(({ plain }) => !answered.some((field) => field.plain === plain)),
+      ...kept.filter(
+        ({ normalizedName }) => !answered.some((field) => field.normalizedName === normalizedName),
+      ),
       ...answered,
     ]);
   }
@@ -171,7 +181,11 @@ export class CallEvents {
   }
 }
 
-const renameField = ({ value }: RecordField, name: string): RecordField => ({ name, plain: name, value });
+const renameField = ({ value }: RecordField, name: string): RecordField => ({
+  name,
+  normalizedName: name,
+  value,
+});
 const membersOf = (fields: readonly RecordField[]): Members =>
   new Members(Object.fromEntries(fields.map(({ name, value }) => [name, value])));
 

@@ -18,7 +18,7 @@ export interface Call {
   /** The returned value if `result` is missing or is a status. */
   readonly value: Json | undefined;
   /** The fields that were not read. `Outcomes` looks for the outcome among them. */
-  readonly others: readonly RecordField[];
+  readonly unreadFields: readonly RecordField[];
 }
 
 const FUNCTIONS = ['f', 'op', 'function', 'operation', 'func', 'fn', 'method', 'command', 'cmd', 'action'];
@@ -52,7 +52,7 @@ const CAS_ARGUMENTS = [
 ] as const;
 
 /** Throws `FieldError`. */
-export function callOf(record: Members, { key, aliases }: ParserOptions): Call {
+export function parseCall(record: Members, { key, aliases }: ParserOptions): Call {
   const outer = new UnreadFields(record);
   const input = outer.take(['input', 'request'])?.value;
   const request = isObject(input) ? new UnreadFields(new Members(input)) : outer;
@@ -75,8 +75,8 @@ export function callOf(record: Members, { key, aliases }: ParserOptions): Call {
     result: response === undefined ? result : response.take(RESULT_FIELDS),
     // Treat an update's result of 0 as missing, because Go writes 0 for a struct field that was never set.
     value: kind === 'update' ? returned || undefined : response === undefined ? flatValue : returned,
-    others: [...outer.rest(), ...(response?.rest('response') ?? [])].filter(
-      ({ name, plain }) => name !== keyName && !isMetadataField(plain),
+    unreadFields: [...outer.rest(), ...(response?.rest('response') ?? [])].filter(
+      ({ name, normalizedName }) => name !== keyName && !isMetadataField(normalizedName),
     ),
   };
 }
@@ -99,7 +99,9 @@ function functionName(request: UnreadFields, outer: UnreadFields, input: Json | 
 }
 
 function casArguments(request: UnreadFields): Json | undefined {
-  const names = CAS_ARGUMENTS.find((pair) => pair.every((name) => request.members.named(name) !== undefined));
+  const names = CAS_ARGUMENTS.find((pair) =>
+    pair.every((name) => request.members.valueByName(name) !== undefined),
+  );
   return names?.map((name) => request.take([name])!.value);
 }
 
@@ -108,9 +110,9 @@ function isResponse(
   result: RecordField | undefined,
 ): result is RecordField & { value: { [name: string]: Json } } {
   if (result === undefined || !isObject(result.value)) return false;
-  const names = new Members(result.value).fields().map(({ plain }) => plain);
+  const names = new Members(result.value).fields().map(({ normalizedName }) => normalizedName);
   const hasValue = names.some((name) => VALUE_FIELDS.includes(name) || RESULT_FIELDS.includes(name));
-  if (['output', 'response', 'reply'].includes(result.plain)) return !names[0]?.startsWith('#');
+  if (['output', 'response', 'reply'].includes(result.normalizedName)) return !names[0]?.startsWith('#');
   return names.some(isOutcomeName) && (hasValue || names.every(isOutcomeName));
 }
 
@@ -130,8 +132,8 @@ class UnreadFields {
 
   take(names: readonly string[]): RecordField | undefined {
     for (const name of names) {
-      if (this.members.named(name) === undefined) continue;
-      const at = this.#fields.findIndex(({ plain }) => plain === name);
+      if (this.members.valueByName(name) === undefined) continue;
+      const at = this.#fields.findIndex(({ normalizedName }) => normalizedName === name);
       if (at >= 0) return this.#fields.splice(at, 1)[0];
     }
     return undefined;

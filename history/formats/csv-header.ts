@@ -13,7 +13,7 @@ const SEPARATORS = [',', ';', '\t', '|'];
 const MAX_HEADER_LINES = 20;
 
 /** Returns undefined if none of the first lines has the required columns. */
-export function headerOf(text: string): Header | undefined {
+export function findHeader(text: string): Header | undefined {
   for (const [at, line] of text.split('\n', MAX_HEADER_LINES).entries()) {
     for (const separator of SEPARATORS) {
       const names = line.split(separator).map((name) => name.trim().replace(/^"(.*)"$/, '$1'));

@@ -5,7 +5,7 @@
 import { CsvError, parse } from 'csv-parse/sync';
 import { HistoryFormatError } from '../malformed.ts';
 import type { Json } from '../op.ts';
-import { headerOf, type Header } from './csv-header.ts';
+import { findHeader, type Header } from './csv-header.ts';
 import { FieldError } from './field-error.ts';
 import { FormError } from './form-reader.ts';
 import { JsonReader } from './json-reader.ts';
@@ -39,7 +39,7 @@ export class CsvParser implements Parser {
   end(): void {
     this.#decodedChunks.push(this.#utf8.decode(undefined, 1));
     const text = this.#decodedChunks.join('');
-    const header = headerOf(text)!; // format detection has already checked that there is a header
+    const header = findHeader(text)!; // format detection has already checked that there is a header
     const records = new Records(this.#options);
     const { file } = this.#options;
     let at = header.line;

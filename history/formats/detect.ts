@@ -1,7 +1,7 @@
 /** Detects the format of a history from its first bytes, ignoring the file name. */
 import { HistoryFormatError } from '../malformed.ts';
 import { CsvParser } from './csv.ts';
-import { headerOf } from './csv-header.ts';
+import { findHeader } from './csv-header.ts';
 import { EdnParser } from './edn.ts';
 import { JepsenTextParser, LOGGED_OP, PRINTED_OP } from './jepsen-text.ts';
 import { WRAPPER_START, JsonParser } from './json.ts';
@@ -47,7 +47,7 @@ export function detectFormat(head: Buffer, file: string): FormatName {
   if (/^\{[^\n]*:key\s+"/.test(start)) return 'porcupine-kv';
   const isRemark = /^#[^\S\n]/.test(start); // a CSV comment; in EDN a tag directly follows the #
   if (!isRemark && /^[{[(#;^]/.test(start)) return 'edn';
-  if (headerOf(start) !== undefined) return 'csv';
+  if (findHeader(start) !== undefined) return 'csv';
   if (start.split('\n').some((line) => LOG_LINE.test(line) || LOGGED_OP.test(line))) return 'jepsen-log';
   throw new HistoryFormatError(
     file,
@@ -65,6 +65,6 @@ function withoutLeadingComments(text: string): string {
   return /^\{\s*"/.test(rest) ? rest : text;
 }
 
-export function parserOf(format: FormatName, options: ParserOptions): Parser {
+export function createParser(format: FormatName, options: ParserOptions): Parser {
   return new PARSERS[format](options);
 }

@@ -4,7 +4,7 @@ import { describe, expect, test } from 'vitest';
 import { EdnReader } from './edn-reader.ts';
 import { exactJson, type Edn } from './edn-value.ts';
 import { FormError, IncompleteForm } from './form-reader.ts';
-import { draws } from '../../testing/same-draws.ts';
+import { caseCount } from '../../testing/same-draws.ts';
 
 const read = (text: string): Edn => new EdnReader(text, 0, true).form();
 
@@ -107,6 +107,6 @@ test('arbitrary text is parsed or rejected without hanging', () => {
         if (!(error instanceof FormError || error instanceof IncompleteForm)) throw error;
       }
     }),
-    { numRuns: draws(20_000) },
+    { numRuns: caseCount(20_000) },
   );
 });

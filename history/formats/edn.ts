@@ -7,12 +7,12 @@ import { EdnReader } from './edn-reader.ts';
 import { exactJson, isKeyword, type Edn } from './edn-value.ts';
 import { FieldError } from './field-error.ts';
 import { FormsParser } from './forms-parser.ts';
-import { momentOf } from './moment.ts';
+import { parseMoment } from './moment.ts';
 import { OpMaker, type OpFields } from './op-maker.ts';
 import { Order } from './order.ts';
 import { Members } from './members.ts';
 import type { ParserOptions } from './parser.ts';
-import { indexOf } from './records.ts';
+import { parseIndex } from './records.ts';
 
 const OP_TAG = /(^|[./])Op$/;
 
@@ -44,7 +44,7 @@ export class EdnParser extends FormsParser<Edn> {
       if (name.name === keyName) op.key = value;
     }
     op.refuseUnread(keyName);
-    this.#order.push(this.#opMaker.make(op), indexOf(op.index), momentOf(op.time), line);
+    this.#order.push(this.#opMaker.make(op), parseIndex(op.index), parseMoment(op.time), line);
   }
 
   protected finish(): void {

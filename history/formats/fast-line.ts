@@ -6,8 +6,8 @@
 import type { Json, Op, OpType, ProcessId } from '../op.ts';
 import type { KeyNames } from './key-names.ts';
 import { isPlaceholder, isPlainName } from './op-maker.ts';
-import { intern, opOf } from './op-of.ts';
-import { Texts } from './texts.ts';
+import { intern, createOp } from './op-of.ts';
+import { CachedStringReader } from './texts.ts';
 
 /** The index or time of an op whose line has none. */
 export const ABSENT_NUMBER = -1;
@@ -67,9 +67,9 @@ export class FastLine {
   /** The offset after the line of the last op read. */
   end = 0;
   readonly #keyNames: KeyNames | undefined;
-  readonly #names: Texts;
-  readonly #keys = new Texts(15);
-  readonly #values = new Texts(13);
+  readonly #names: CachedStringReader;
+  readonly #keys = new CachedStringReader(15);
+  readonly #values = new CachedStringReader(13);
   #buffer: Buffer = Buffer.alloc(0);
   #view: DataView = new DataView(new ArrayBuffer(0));
   /** Lines that start before this offset end at least `LOOKAHEAD_BYTES` bytes before the end of the buffer. */
@@ -78,7 +78,9 @@ export class FastLine {
   /** With `keyNames`, lines are read as another tool's, like `OpMaker` does. Otherwise they are taken literally. */
   constructor(keyNames?: KeyNames) {
     this.#keyNames = keyNames;
-    this.#names = new Texts(9, (text) => (!keyNames || isPlainName(text) ? intern(text) : undefined));
+    this.#names = new CachedStringReader(9, (text) =>
+      !keyNames || isPlainName(text) ? intern(text) : undefined,
+    );
   }
 
   open(buffer: Buffer): void {
@@ -133,7 +135,7 @@ export class FastLine {
     if (buffer[at] !== NEWLINE) return undefined;
     this.end = at + 1;
     if (this.#keyNames !== undefined && value === null && isPlaceholder(type, f)) value = undefined;
-    return opOf(index, time, process, type, f, key, value, node, error);
+    return createOp(index, time, process, type, f, key, value, node, error);
   }
 
   /** Returns -1 unless a non-negative integer starts at `from`. */
@@ -178,7 +180,7 @@ export class FastLine {
         : undefined;
   }
 
-  #readText(texts: Texts, at: number): string | undefined {
+  #readText(texts: CachedStringReader, at: number): string | undefined {
     if (this.#buffer[at] !== QUOTE) return undefined;
     const text = texts.read(this.#buffer, this.#view, at + 1);
     this.end = texts.end;
@@ -189,11 +191,11 @@ export class FastLine {
     const names = this.#keyNames;
     if (this.#buffer[at] !== QUOTE) {
       const number = this.#readNatural(at);
-      return number < 0 ? undefined : names?.of(number);
+      return number < 0 ? undefined : names?.nameFor(number);
     }
     const key = this.#readText(this.#keys, at);
     return key !== undefined && names !== undefined && (this.#keys.isNew || names.hasRenamedText)
-      ? names.of(key)
+      ? names.nameFor(key)
       : key;
   }
 

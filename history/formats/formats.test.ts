@@ -12,7 +12,7 @@ import { afterEach, beforeEach, describe, expect, test } from 'vitest';
 import type { Json, Op } from '../op.ts';
 import { HistoryFormatError, readOps, type FormatName, type ReadOptions, type TornLine } from '../reader.ts';
 import { FastLine } from './fast-line.ts';
-import { draws } from '../../testing/same-draws.ts';
+import { caseCount } from '../../testing/same-draws.ts';
 
 let folder: string;
 beforeEach(() => {
@@ -354,7 +354,7 @@ describe('printed histories round-trip', () => {
         const { ops: found } = await read(asList ? `(${maps.join('\n')})` : maps.join('\n'));
         expect(found).toEqual(ops);
       }),
-      { numRuns: draws(200) },
+      { numRuns: caseCount(200) },
     );
     const long = Array.from(
       { length: 30_000 },
@@ -377,7 +377,7 @@ describe('printed histories round-trip', () => {
           if (op !== undefined) expect(op).toEqual(ops[i]);
         });
       }),
-      { numRuns: draws(200) },
+      { numRuns: caseCount(200) },
     );
   });
 
@@ -396,7 +396,7 @@ describe('printed histories round-trip', () => {
           ops.forEach((other, j) => expect(op.key === other.key).toBe(exact[i] === exact[j])),
         );
       }),
-      { numRuns: draws(500) },
+      { numRuns: caseCount(500) },
     );
   });
 
@@ -448,7 +448,7 @@ describe('printed histories round-trip', () => {
         // An indented line always goes to the full parser.
         expect((await read(textWith(''))).ops).toEqual((await read(textWith(' '))).ops);
       }),
-      { numRuns: draws(1000, 33) },
+      { numRuns: caseCount(1000, 33) },
     );
   });
 
@@ -498,7 +498,7 @@ describe('printed histories round-trip', () => {
           if (op !== undefined) expect(op).toEqual(JSON.parse(text));
         },
       ),
-      { numRuns: draws(20_000, 666) },
+      { numRuns: caseCount(20_000, 666) },
     );
   });
 });
@@ -520,7 +520,7 @@ test('arbitrary bytes are read or rejected without a crash', async () => {
         });
       },
     ),
-    { numRuns: draws(1000, 33) },
+    { numRuns: caseCount(1000, 33) },
   );
 });
 

@@ -12,7 +12,7 @@ import { EdnReader } from './edn-reader.ts';
 import { exactJson } from './edn-value.ts';
 import { FieldError } from './field-error.ts';
 import { FormError } from './form-reader.ts';
-import { momentOf } from './moment.ts';
+import { parseMoment } from './moment.ts';
 import { OpMaker } from './op-maker.ts';
 import { Order } from './order.ts';
 import { MAX_OP_BYTES, type Parser, type ParserOptions } from './parser.ts';
@@ -105,7 +105,7 @@ export class JepsenTextParser implements Parser {
         node: undefined,
       });
       this.#hadError = op.error !== undefined;
-      this.#order.push(op, this.#ops++, momentOf(LOG_TIME.exec(text)?.[1]), this.#line);
+      this.#order.push(op, this.#ops++, parseMoment(LOG_TIME.exec(text)?.[1]), this.#line);
     } catch (error) {
       if (error instanceof FormError) throw this.#formatError(error.at, error.message);
       if (error instanceof FieldError) throw this.#formatError(0, error.message);
@@ -135,7 +135,7 @@ export class JepsenTextParser implements Parser {
     if (fields.length < 3)
       throw new FieldError(`expected process, type, function and value, but found ${fields.length} of these`);
     const words = text.slice(reader.at).trim();
-    return words === '' ? fields : [...fields, errorIn(words)];
+    return words === '' ? fields : [...fields, parseError(words)];
   }
 
   #formatError(offset: number, message: string): HistoryFormatError {
@@ -144,7 +144,7 @@ export class JepsenTextParser implements Parser {
 }
 
 /** Parses an error as EDN if possible, and otherwise returns the raw string. */
-function errorIn(words: string): Json {
+function parseError(words: string): Json {
   if (!/^[:[{#"]/.test(words)) return words;
   try {
     const reader = new EdnReader(words, 0, true);

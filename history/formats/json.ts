@@ -3,7 +3,7 @@ import type { Json } from '../op.ts';
 import { FormsParser } from './forms-parser.ts';
 import { JsonReader } from './json-reader.ts';
 import type { ParserOptions } from './parser.ts';
-import { Records, recordsIn } from './records.ts';
+import { Records, unwrapRecords } from './records.ts';
 
 /** The size limit of a wrapper object around a history, which must be read as one string. */
 const MAX_WRAPPER_BYTES = 2 ** 28;
@@ -24,7 +24,7 @@ export class JsonParser extends FormsParser<Json> {
   }
 
   protected take(form: Json, line: number): void {
-    for (const record of recordsIn(form)) this.#records.push(record, line);
+    for (const record of unwrapRecords(form)) this.#records.push(record, line);
   }
 
   protected finish(): void {

@@ -12,10 +12,10 @@ import { FastLine } from './fast-line.ts';
 import { FieldError } from './field-error.ts';
 import { FormError } from './form-reader.ts';
 import { JsonReader } from './json-reader.ts';
-import { intern, opOf } from './op-of.ts';
+import { intern, createOp } from './op-of.ts';
 import { opProblem } from './op-problem.ts';
 import { MAX_OP_BYTES, type Parser, type ParserOptions } from './parser.ts';
-import { Records, recordsIn } from './records.ts';
+import { Records, unwrapRecords } from './records.ts';
 
 const NEWLINE = 10;
 /** Matches comment lines and Markdown code fences. */
@@ -39,7 +39,7 @@ export class JsonLinesParser implements Parser {
     this.#options = options;
     const { key } = options;
     const hasKeys = key.from === 'member' && key.name === 'key';
-    this.#records = options.isOfRun && hasKeys ? undefined : new Records(options);
+    this.#records = options.isWrittenByRun && hasKeys ? undefined : new Records(options);
     this.#fastParser = hasKeys || key.from === 'nowhere' ? new FastLine(this.#records?.keyNames) : undefined;
   }
 
@@ -118,7 +118,7 @@ export class JsonLinesParser implements Parser {
     };
     let value: Json;
     try {
-      value = valueIn(text);
+      value = parseLineValue(text);
     } catch (error) {
       if (error instanceof FormError) return refuse(error.at + 1, error.message);
       throw error;
@@ -134,7 +134,7 @@ export class JsonLinesParser implements Parser {
       return;
     }
     try {
-      for (const record of recordsIn(value)) this.#records.push(record, this.#line);
+      for (const record of unwrapRecords(value)) this.#records.push(record, this.#line);
     } catch (error) {
       if (error instanceof FieldError) return refuse(1, error.message);
       throw error;
@@ -152,12 +152,12 @@ export class JsonLinesParser implements Parser {
 
 /** Rebuilds an op as `FastLine` would have built it, so that optimized code sees only one kind of op. */
 function withFastOpShape({ index, time, process, type, f, key, value, node, error, ...rest }: Op): Op {
-  const op = opOf(index, time, process, intern(type), intern(f), key, value, node, error);
+  const op = createOp(index, time, process, intern(type), intern(f), key, value, node, error);
   return Object.assign(op, rest);
 }
 
 /** Parses the single value on a line. Allows a trailing comma left over from an array. */
-function valueIn(text: string): Json {
+function parseLineValue(text: string): Json {
   const reader = new JsonReader(text, 0, true);
   const value = reader.form();
   if (reader.next() === ',') reader.at++;

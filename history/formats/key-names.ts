@@ -14,7 +14,7 @@ export class KeyNames {
   readonly #takenNames = new Set<string>();
 
   /** Equal keys must serialize identically, including the order of object properties. */
-  of(key: Json): string {
+  nameFor(key: Json): string {
     const isScalar = typeof key !== 'object';
     const names = isScalar ? this.#scalarNames : this.#objectNames;
     const exact = isScalar ? key : JSON.stringify(key);

@@ -10,7 +10,7 @@ export interface RecordField {
   /** The name as it is written in the file. */
   readonly name: string;
   /** The name in lower case, without separators. */
-  readonly plain: string;
+  readonly normalizedName: string;
   readonly value: Json;
   /** Set for a field of the response struct, such as Porcupine's `Output`. */
   readonly place?: 'response';
@@ -82,22 +82,26 @@ export class Members {
   }
 
   fields(): RecordField[] {
-    return Array.from(this.#names, ([plain, name]) => ({ name, plain, value: this.#members[name]! }));
+    return Array.from(this.#names, ([plain, name]) => ({
+      name,
+      normalizedName: plain,
+      value: this.#members[name]!,
+    }));
   }
 
-  named(plain: string): Json | undefined {
+  valueByName(plain: string): Json | undefined {
     const name = this.#names.get(plain);
     return name === undefined ? undefined : this.#members[name];
   }
 
   get(field: FieldRole): Json | undefined {
-    for (const name of NAMES_BY_ROLE[field]) if (this.#names.has(name)) return this.named(name);
+    for (const name of NAMES_BY_ROLE[field]) if (this.#names.has(name)) return this.valueByName(name);
     return undefined;
   }
 
   /** The start and the end, if the record has a start. An operation that never returned may have no end. */
   get times(): readonly [start: Json, end: Json | undefined] | undefined {
-    return this.#times && [this.named(this.#times[0])!, this.named(this.#times[1])];
+    return this.#times && [this.valueByName(this.#times[0])!, this.valueByName(this.#times[1])];
   }
 
   /** The name of a field that says how long an operation took, if there is one. */

@@ -13,7 +13,7 @@ export type Moment = number | bigint;
 const DATE_PATTERN =
   /^(\d{4})-(\d\d)-(\d\d)[T ](\d\d):(\d\d)(?::(\d\d)(?:[.,](\d{1,9}))?)?\s*(?:Z|UTC|GMT|([+-])(\d\d):?(\d\d))?(?: [A-Z]{3,4})?(?: m=\S+)?$/i;
 
-export function momentOf(time: Json | undefined): Moment | undefined {
+export function parseMoment(time: Json | undefined): Moment | undefined {
   if (time === undefined || time === null || time === '') return undefined;
   if (typeof time === 'number') return time;
   const text = typeof time === 'string' ? time.trim() : (taggedText(time) ?? '');

@@ -48,7 +48,7 @@ export class OpMaker {
       process,
       type: intern(type),
       f: intern(f),
-      key: key === undefined ? undefined : this.keyNames.of(key),
+      key: key === undefined ? undefined : this.keyNames.nameFor(key),
       value: hasValue ? value : undefined,
       node: textOf(fields.node),
       error: textOf(fields.error),
@@ -61,7 +61,7 @@ export class OpMaker {
     readonly key: Json | undefined;
     readonly value: Json | undefined;
   } {
-    const tuple = tupleOf(value);
+    const tuple = parseTaggedTuple(value);
     if (this.#key.from === 'nowhere') return { key: undefined, value: tuple ? tuple[1] : value };
     if (tuple) return { key: tuple[0], value: tuple[1] };
     if (this.#key.from === 'member') return { key: key === null ? undefined : key, value };
@@ -86,18 +86,18 @@ function isPair(value: Json | undefined): value is readonly [Json, Json] {
 }
 
 /** Returns the key and value of a tagged tuple. */
-function tupleOf(value: Json | undefined): readonly [Json, Json] | undefined {
-  const [tag, inner] = listIn(value, '#tagged') ?? [];
+function parseTaggedTuple(value: Json | undefined): readonly [Json, Json] | undefined {
+  const [tag, inner] = taggedList(value, '#tagged') ?? [];
   if (!TUPLE_TAGS.has(tag)) return undefined;
   if (isPair(inner)) return inner;
-  const entries = listIn(inner, '#map');
+  const entries = taggedList(inner, '#map');
   const [key, item] = ['key', 'value'].map(
     (name) => entries?.find((entry) => isPair(entry) && nameOf(entry[0]) === name) as Json[] | undefined,
   );
   return key === undefined || item === undefined ? undefined : [key[1]!, item[1]!];
 }
 
-function listIn(value: Json | undefined, name: string): readonly Json[] | undefined {
+function taggedList(value: Json | undefined, name: string): readonly Json[] | undefined {
   if (typeof value !== 'object' || value === null || !Object.hasOwn(value, name)) return undefined;
   const inner = (value as { readonly [name: string]: Json })[name];
   return Array.isArray(inner) ? inner : undefined;

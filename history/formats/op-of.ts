@@ -5,7 +5,7 @@ import type { Json, Op, OpType, ProcessId } from '../op.ts';
  * Absent members are undefined, so that all ops share one hidden class. With a class for each combination of members,
  * every access in every checker has to test for the class first.
  */
-export function opOf(
+export function createOp(
   index: number,
   time: number,
   process: ProcessId,

@@ -7,12 +7,12 @@ import { isList } from '../json.ts';
 import { HistoryFormatError } from '../malformed.ts';
 import type { Json, Op, ProcessId } from '../op.ts';
 import { stepsOf } from '../steps.ts';
-import { callOf, type Call } from './call.ts';
-import { etcdCalls, startProblem } from './etcd/calls.ts';
-import { exchangeOf, isEtcdRequest, type RequestWithResponse } from './etcd/records.ts';
+import { parseCall, type Call } from './call.ts';
+import { etcdCalls, nonEmptyStoreProblem } from './etcd/calls.ts';
+import { parseExchange, isEtcdRequest, type RequestWithResponse } from './etcd/records.ts';
 import { FieldError } from './field-error.ts';
 import type { Members } from './members.ts';
-import { Clock, momentOf, type Moment } from './moment.ts';
+import { Clock, parseMoment, type Moment } from './moment.ts';
 import type { OpMaker, UnindexedOp } from './op-maker.ts';
 import { isOutcomeName } from './outcome-names.ts';
 import { Outcomes } from './outcomes.ts';
@@ -59,20 +59,20 @@ export class Operations {
 
   /** Throws `FieldError`. */
   push(members: Members, [from, until]: readonly [Json, Json | undefined], line: number): void {
-    const input = members.named('input') ?? members.named('request');
+    const input = members.valueByName('input') ?? members.valueByName('request');
     const isEtcd = isEtcdRequest(input);
-    const call = isEtcd ? undefined : callOf(members, this.#options);
-    const started = momentOf(from);
+    const call = isEtcd ? undefined : parseCall(members, this.#options);
+    const started = parseMoment(from);
     if (started === undefined) throw this.#formatError(line, 'expected the time of this call');
     this.#hasEndTimes ||= until !== undefined;
     if (this.#rows.length === 0) this.#duration = members.duration;
-    const end = momentOf(until);
+    const end = parseMoment(until);
     const ended = end === undefined || end === NEVER_RETURNED || (end <= 0 && started > 0) ? undefined : end;
     if (ended !== undefined && ended < started)
       throw this.#formatError(line, `expected a return after the call at ${started}, but found ${ended}`);
     const [process, node] = [members.get('process') ?? 0, members.get('node')];
     if (call !== undefined) return this.#add({ call, process, node, started, ended, line });
-    const exchange = exchangeOf(input, ended === undefined ? undefined : members.named('output'));
+    const exchange = parseExchange(input, ended === undefined ? undefined : members.valueByName('output'));
     if (exchange !== undefined) this.#etcdRequests.push({ exchange, process, node, started, ended, line });
   }
 
@@ -92,7 +92,7 @@ export class Operations {
     for (const [at, call] of calls.entries()) if (call !== undefined) this.#add({ ...rows[at]!, call });
     const first = rows.find(({ exchange }) => (exchange.response?.revision ?? 0) > 0);
     if (first === undefined || !isEtcdFunction(calls[0]?.f ?? '')) return;
-    const problem = startProblem(
+    const problem = nonEmptyStoreProblem(
       first.exchange,
       rows.filter(({ started }) => started <= first.ended!).length,
     );
@@ -119,7 +119,7 @@ export class Operations {
     const hasEmpty = events.some(({ op }) => op.type === 'invoke' && op.value === '');
     const numbers = new ProcessNumbers(events.map(({ op }) => op.process));
     for (const [index, { op, time, line, operation }] of events.entries()) {
-      const process = numbers.of(op, operation);
+      const process = numbers.assignNumber(op, operation);
       const { f, type, process: _, ...rest } = op;
       const nothing = type !== 'invoke' && op.value === '' && !hasEmpty && { value: null };
       this.#options.emit(
@@ -138,7 +138,7 @@ export class Operations {
       operation,
     });
     try {
-      const { type, value, error } = this.#outcomes.of(call);
+      const { type, value, error } = this.#outcomes.outcomeOf(call);
       const invocation = event('invoke', started, withoutReadResults(call.argument));
       if (ended !== undefined) return [invocation, event(type, ended, value, error)];
       return type === 'fail' ? [invocation, event(type, started, value, error)] : [invocation];
@@ -152,12 +152,14 @@ export class Operations {
     const reads = this.#rows.filter(({ call }) => call.kind === 'read');
     if (reads.some(({ call }) => call.result !== undefined || call.value !== undefined)) return;
     const ofWrites = new Set(
-      this.#rows.flatMap(({ call }) => (call.kind === 'read' ? [] : call.others.map(({ name }) => name))),
+      this.#rows.flatMap(({ call }) =>
+        call.kind === 'read' ? [] : call.unreadFields.map(({ name }) => name),
+      ),
     );
     for (const { call, line } of reads) {
-      const unread = call.others.find(
-        ({ name, plain, place }) =>
-          !isOutcomeName(plain) &&
+      const unread = call.unreadFields.find(
+        ({ name, normalizedName, place }) =>
+          !isOutcomeName(normalizedName) &&
           !this.#options.aliases?.has(name) &&
           (place === 'response' || !ofWrites.has(name)),
       );
@@ -202,7 +204,7 @@ class ProcessNumbers {
     );
   }
 
-  of({ process, type }: UnindexedOp, operation: number): number {
+  assignNumber({ process, type }: UnindexedOp, operation: number): number {
     const own = this.#numberOf(process);
     if (type === 'invoke') {
       const number = this.#busyProcesses.has(own) ? (this.#spareNumbers.pop() ?? ++this.#highestNumber) : own;

@@ -8,9 +8,9 @@ import { HistoryFormatError } from '../malformed.ts';
 import { Clients } from './clients.ts';
 import { Clock, type Moment } from './moment.ts';
 import type { UnindexedOp } from './op-maker.ts';
-import { opOf } from './op-of.ts';
+import { createOp } from './op-of.ts';
 import type { ParserOptions } from './parser.ts';
-import { inOrder, type TiedRow } from './ties.ts';
+import { orderTiedRows, type TiedRow } from './ties.ts';
 
 interface Row {
   readonly op: UnindexedOp;
@@ -68,16 +68,16 @@ export class Order {
     const rows = this.#remainingRows;
     if (rows.length === 0) return;
     for (const { op } of rows) this.#clients.reserve(op.process);
-    for (const { row, apart } of this.#sortRows(rows)) {
+    for (const { row, needsOwnProcess } of this.#sortRows(rows)) {
       const { op, index, time, line } = row;
-      const process = this.#clients.numberOf(op, apart);
+      const process = this.#clients.numberOf(op, needsOwnProcess);
       this.#emitOp(process === op.process ? op : { ...op, process }, index, time, line);
     }
     this.#clients.changes().forEach(this.#onChange);
   }
 
   #sortRows(rows: readonly Row[]): Iterable<TiedRow<Row>> {
-    const together = (row: Row): TiedRow<Row> => ({ row, apart: false });
+    const together = (row: Row): TiedRow<Row> => ({ row, needsOwnProcess: false });
     const indexed = rows.filter(({ index }) => index !== undefined);
     const first = this.#unorderedLine;
     if (first === undefined && indexed.length === rows.length)
@@ -113,7 +113,7 @@ export class Order {
   *#byTime(rows: readonly TimedRow[]): Generator<TiedRow<Row>> {
     const isSorted = rows.every(({ time }, at) => at === 0 || time >= rows[at - 1]!.time);
     if (isSorted) {
-      for (const row of rows) yield { row, apart: false };
+      for (const row of rows) yield { row, needsOwnProcess: false };
       return;
     }
     this.#onChange('lines were sorted by their time');
@@ -121,7 +121,7 @@ export class Order {
     const open = new Set<Op['process']>();
     for (let from = 0, to = 0; from < sorted.length; from = to) {
       while (to < sorted.length && sorted[to]!.time === sorted[from]!.time) to++;
-      yield* inOrder(sorted.slice(from, to), open);
+      yield* orderTiedRows(sorted.slice(from, to), open);
     }
   }
 
@@ -134,7 +134,7 @@ export class Order {
     const known: Partial<Op> = op;
     if (known.index === index && known.time === this.#time) return this.#emit(op as Op, line);
     const { process, type, f, key, value, node, error } = op;
-    const placed = opOf(index, this.#time, process, type, f, key, value, node, error);
+    const placed = createOp(index, this.#time, process, type, f, key, value, node, error);
     this.#emit(op.final ? { ...placed, final: true } : placed, line);
   }
 

@@ -89,7 +89,7 @@ export function looksLikeError(value: Json): boolean {
 }
 
 /** Accepts the spellings of tables too: `1`, `0`, `yes` and `no`. */
-export function booleanOf(value: Json): boolean | undefined {
+export function parseBoolean(value: Json): boolean | undefined {
   if (typeof value === 'boolean') return value;
   const text = typeof value === 'object' ? '' : String(value);
   return /^(?:1|y|yes|true)$/i.test(text) ? true : /^(?:0|n|no|false)$/i.test(text) ? false : undefined;

@@ -10,7 +10,7 @@ import type { Call } from './call.ts';
 import { FieldError } from './field-error.ts';
 import type { RecordField } from './members.ts';
 import {
-  booleanOf,
+  parseBoolean,
   flagRole,
   isAcknowledgement,
   isCountField,
@@ -68,11 +68,13 @@ export class Outcomes {
     this.#unusedAliases = new Set(this.#aliases.keys());
   }
 
-  observe({ kind, argument, result, others }: Call): void {
+  observe({ kind, argument, result, unreadFields }: Call): void {
     this.#calls++;
     for (const written of [argument ?? null].flat()) if (statusWord(written)) this.#writtenWords.add(written);
     const isWrite = kind === 'write' || kind === 'update';
-    for (const { name, plain, value } of result === undefined ? others : [result, ...others]) {
+    for (const { name, normalizedName, value } of result === undefined
+      ? unreadFields
+      : [result, ...unreadFields]) {
       let usage = this.#usage.get(name);
       if (usage === undefined)
         this.#usage.set(
@@ -86,7 +88,7 @@ export class Outcomes {
             isHttp: true,
           }),
         );
-      const flag = booleanOf(value);
+      const flag = parseBoolean(value);
       if (flag === true) usage.trueCount++;
       if (value !== null && value !== '') {
         usage.isFlag &&= flag !== undefined;
@@ -95,7 +97,7 @@ export class Outcomes {
       if (isWrite && flag !== undefined) usage[flag ? 'trueOnWrites' : 'falseOnWrites']++;
       const isReturned = name === result?.name && kind === 'read';
       usage.hasStatusWords ||= !isReturned && this.#statusOf(value) !== undefined;
-      this.#hasFoundFlag ||= flagRole(plain) === 'found';
+      this.#hasFoundFlag ||= flagRole(normalizedName) === 'found';
       if (this.#unusedAliases.size === 0) continue;
       this.#unusedAliases.delete(name);
       if (typeof value !== 'object') this.#unusedAliases.delete(String(value));
@@ -110,10 +112,10 @@ export class Outcomes {
   }
 
   /** Throws `FieldError`. */
-  of(call: Call): Outcome {
+  outcomeOf(call: Call): Outcome {
     const { kind, result } = call;
     const signals = new Map<OutcomeSignal | undefined, RecordField>();
-    for (const field of call.others) signals.set(this.#signalOf(field, call), field);
+    for (const field of call.unreadFields) signals.set(this.#signalOf(field, call), field);
     const resultSignal = result && this.#resultSignal(result, call);
     if (result !== undefined) signals.set(resultSignal, result);
     const ended = (type: Outcome['type'], signal: OutcomeSignal): Outcome => ({
@@ -129,7 +131,7 @@ export class Outcomes {
     }
     const [failure, error] = [signals.get('fail'), signals.get('error')];
     // `type` is the field of Jepsen's format, in which `fail` promises that the operation had no effect.
-    if (failure && (failure.plain === 'type' || !error || !isIndefinite(errorText(error))))
+    if (failure && (failure.normalizedName === 'type' || !error || !isIndefinite(errorText(error))))
       return ended('fail', 'fail');
     if (error) return ended('info', 'error');
     const unsuccessful = signals.get('unsuccessful');
@@ -145,14 +147,14 @@ export class Outcomes {
   }
 
   #signalOf(field: RecordField, call: Call): OutcomeSignal | undefined {
-    const { name, plain, value } = field;
-    const role = OUTCOME_ALIASES.get(this.#aliases.get(name) ?? '') ?? flagRole(plain);
+    const { name, normalizedName, value } = field;
+    const role = OUTCOME_ALIASES.get(this.#aliases.get(name) ?? '') ?? flagRole(normalizedName);
     if (role === 'ignore' || value === null || value === '') return undefined;
-    const flag = booleanOf(value);
+    const flag = parseBoolean(value);
     if (role !== undefined && flag !== undefined) return this.#flagSignal(role, flag, field, call);
     if ((role === 'fail' || role === 'info') && this.#aliases.has(name)) return role;
-    if (isAcknowledgement(plain) && flag !== undefined) return flag ? 'ok' : 'info';
-    if (isErrorField(plain)) {
+    if (isAcknowledgement(normalizedName) && flag !== undefined) return flag ? 'ok' : 'info';
+    if (isErrorField(normalizedName)) {
       const isEmpty = flag === false || (typeof value === 'string' && NO_ERROR.test(value));
       const status = this.#statusOf(value);
       // "failed" as an error message does not promise that the operation had no effect.
@@ -160,8 +162,8 @@ export class Outcomes {
       return isEmpty ? undefined : status === undefined || isVague ? 'error' : status;
     }
     const usage = this.#usage.get(name)!;
-    if (isStatusField(plain) || usage.hasStatusWords) return this.#requiredStatus(field);
-    const isCount = isCountField(plain);
+    if (isStatusField(normalizedName) || usage.hasStatusWords) return this.#requiredStatus(field);
+    const isCount = isCountField(normalizedName);
     if (usage.isHttp && !isCount) return this.#requiredStatus(field);
     if (looksLikeError(value))
       throw new FieldError(

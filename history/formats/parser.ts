@@ -28,7 +28,7 @@ export interface ParserOptions {
   /** The entries of `--map`, from the history's names to ours. */
   readonly aliases?: ReadonlyMap<string, string> | undefined;
   /** Whether a Faultline run wrote the file, so that the strict format applies. */
-  readonly isOfRun: boolean;
+  readonly isWrittenByRun: boolean;
   /** `line` is the 1-based line on which the op starts. */
   readonly emit: (op: Op, line: number) => void;
   readonly onTorn: (torn: TornLine) => void;

@@ -10,7 +10,7 @@ import { CallEvents, isCallEvent, isInvocationWithId } from './call-events.ts';
 import { ABSENT_NUMBER } from './fast-line.ts';
 import { FieldError } from './field-error.ts';
 import type { KeyNames } from './key-names.ts';
-import { momentOf } from './moment.ts';
+import { parseMoment } from './moment.ts';
 import { OpMaker } from './op-maker.ts';
 import { Operations } from './operations.ts';
 import { Order } from './order.ts';
@@ -112,15 +112,15 @@ export class Records {
       value: members.value(),
       node: members.get('node'),
       error: members.get('error'),
-      final: FINAL_FLAGS.some((name) => members.named(name) === true),
+      final: FINAL_FLAGS.some((name) => members.valueByName(name) === true),
     });
-    const index = indexOf(members.get('index'));
-    this.order.push(op, index, momentOf(members.get('time')), line);
+    const index = parseIndex(members.get('index'));
+    this.order.push(op, index, parseMoment(members.get('time')), line);
   }
 
   /** Whether a record with a start and no end is a whole operation that never returned. */
   #isUnfinished(members: Members): boolean {
-    if (members.named('input') !== undefined) return true;
+    if (members.valueByName('input') !== undefined) return true;
     return !this.#hasEvents && !this.order.hasBegun && !/^:?invoke$/i.test(String(members.get('type')));
   }
 
@@ -133,7 +133,7 @@ export class Records {
 }
 
 /** Parses an index. Jepsen uses a negative number for a missing index. */
-export function indexOf(index: Json | undefined): number | undefined {
+export function parseIndex(index: Json | undefined): number | undefined {
   if (index === undefined || index === null || index === '') return undefined;
   const number = typeof index === 'string' && /^-?\d{1,15}$/.test(index) ? Number(index) : index;
   if (typeof number !== 'number' || !Number.isSafeInteger(number))
@@ -142,7 +142,7 @@ export function indexOf(index: Json | undefined): number | undefined {
 }
 
 /** Unwraps the records of a wrapper object such as `{"operations": […]}`. Any other form is a single record. */
-export function recordsIn(form: Json): readonly Json[] {
+export function unwrapRecords(form: Json): readonly Json[] {
   if (!isObject(form)) return [form];
   const lists = Object.values(form).filter(
     (value): value is readonly Json[] => Array.isArray(value) && value.length > 0 && value.every(isObject),

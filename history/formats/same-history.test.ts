@@ -13,7 +13,7 @@ import { gzipSync } from 'node:zlib';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import type { Op } from '../op.ts';
 import { readOps } from '../reader.ts';
-import { draws } from '../../testing/same-draws.ts';
+import { caseCount } from '../../testing/same-draws.ts';
 
 let folder: string;
 beforeAll(() => {
@@ -136,7 +136,7 @@ test.each(Object.keys(formats))(
         );
         expect(await read(encodings[way]!(formats[name]!(rows)))).toEqual(expected);
       }),
-      { numRuns: draws(40) },
+      { numRuns: caseCount(40) },
     );
   },
 );

@@ -20,7 +20,7 @@ export function addToHash(hash: number, byte: number): number {
   return Math.imul(hash ^ byte, 0x01000193);
 }
 
-export class Texts {
+export class CachedStringReader {
   /** The offset after the closing quote of the last string read. */
   end = 0;
   /** Whether the last string read was not in the cache. */
@@ -50,11 +50,11 @@ export class Texts {
     let low = view.getInt32(from, true);
     let high = 0;
     let length = 0;
-    let quotes = quotesIn(low);
+    let quotes = quoteMask(low);
     if (quotes !== 0) low &= quotes ^ (quotes - 1);
     else {
       high = view.getInt32(from + 4, true);
-      quotes = quotesIn(high);
+      quotes = quoteMask(high);
       if (quotes === 0) return this.#readLongText(buffer, from);
       high &= quotes ^ (quotes - 1);
       length = 4;
@@ -116,7 +116,7 @@ export class Texts {
 }
 
 /** Sets bit 6 of each quote byte, so the result is a small positive integer. Only the first match is exact. */
-function quotesIn(bytes: number): number {
+function quoteMask(bytes: number): number {
   const others = bytes ^ QUOTE_IN_EACH_BYTE;
   return ((others - LOW_BIT_OF_EACH_BYTE) & ~others & HIGH_BIT_OF_EACH_BYTE) >>> 1;
 }

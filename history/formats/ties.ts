@@ -7,11 +7,11 @@ import type { Op, ProcessId } from '../op.ts';
 export interface TiedRow<Row> {
   readonly row: Row;
   /** Whether the invocation is placed before its client's previous completion, and so needs its own process. */
-  readonly apart: boolean;
+  readonly needsOwnProcess: boolean;
 }
 
 /** `open` holds the clients with a pending operation, and is updated in place. */
-export function inOrder<Row extends { readonly op: Pick<Op, 'process' | 'type'> }>(
+export function orderTiedRows<Row extends { readonly op: Pick<Op, 'process' | 'type'> }>(
   rows: readonly Row[],
   open: Set<ProcessId>,
 ): readonly TiedRow<Row>[] {
@@ -32,10 +32,10 @@ export function inOrder<Row extends { readonly op: Pick<Op, 'process' | 'type'> 
     if (ops.some(({ op }, at) => at > 0 && op.type === 'invoke')) both.push(ops);
     else for (const row of ops) (row.op.type === 'invoke' ? first : last).push(row);
   }
-  const together = (row: Row): TiedRow<Row> => ({ row, apart: false });
+  const together = (row: Row): TiedRow<Row> => ({ row, needsOwnProcess: false });
   if (both.length <= 1) return [...first, ...both.flat(), ...last].map(together);
   const begun = both.flatMap((ops) =>
-    ops.flatMap((row, at) => (row.op.type === 'invoke' ? [{ row, apart: at > 0 }] : [])),
+    ops.flatMap((row, at) => (row.op.type === 'invoke' ? [{ row, needsOwnProcess: at > 0 }] : [])),
   );
   const ended = both.flatMap((ops) => ops.filter(({ op }) => op.type !== 'invoke'));
   return [...first.map(together), ...begun, ...[...ended, ...last].map(together)];

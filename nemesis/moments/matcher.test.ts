@@ -9,8 +9,8 @@ function matchingIndexes(moment: Omit<Moment, 'when'>, operations: readonly stri
   const matcher = new MomentMatcher({ when: 'before', ...moment });
   return operations.flatMap((text, index) => {
     const operation = parseOperation(text)!;
-    const isReached = matcher.see('before', operation);
-    expect(matcher.see('after', operation)).toBe(false);
+    const isReached = matcher.observe('before', operation);
+    expect(matcher.observe('after', operation)).toBe(false);
     return isReached ? [index] : [];
   });
 }

@@ -30,7 +30,7 @@ export class MomentMatcher {
    * Call with `before` when the node requests an operation, and with `after` when the operation has succeeded. Returns
    * true once, at the moment.
    */
-  see(when: Moment['when'], operation: FileOperation): boolean {
+  observe(when: Moment['when'], operation: FileOperation): boolean {
     if (when !== this.#when) return false;
     const isMatch =
       this.#matches(operation) &&

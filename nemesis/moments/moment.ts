@@ -59,7 +59,7 @@ export interface HeldNode {
 }
 
 /** Returns a node that has reached a moment but does not wait there. */
-export const withoutHolding = (node: NodeId): HeldNode => ({ node, release: () => Promise.resolve() });
+export const unheldNode = (node: NodeId): HeldNode => ({ node, release: () => Promise.resolve() });
 
 /** Formats an operation as `sync wal/0.wal` or `rename db.tmp to db`. */
 export function operationText({ operation, file, to }: Pick<Moment, 'operation' | 'file' | 'to'>): string {
@@ -76,7 +76,7 @@ export function parseOperation(text: string): FileOperation | undefined {
 }
 
 /** Formats what a node is doing at a moment: `before sync wal/0.wal` or `enter WAL.Save`. */
-export function pointText(moment: Moment, at?: FileOperation): string {
+export function heldPointText(moment: Moment, at?: FileOperation): string {
   return moment.operation === 'enter'
     ? `enter ${moment.function}`
     : `${moment.when} ${operationText(at ?? moment)}`;
@@ -86,7 +86,7 @@ export function pointText(moment: Moment, at?: FileOperation): string {
 export function momentText(moment: Moment): string {
   const { nth = 1, node, following = [] } = moment;
   return [
-    pointText(moment),
+    heldPointText(moment),
     moment.bytes === undefined ? '' : ` of more than ${moment.bytes} bytes`,
     nth > 1 ? ` (occurrence ${nth})` : '',
     node === undefined ? '' : ` on ${node}`,

@@ -3,7 +3,7 @@
  * Moments at these events need no support from the host, and do not hold the node.
  */
 import type { NodeId } from '../../systems/contract.ts';
-import { withoutHolding, type HeldNode, type Moment } from './moment.ts';
+import { unheldNode, type HeldNode, type Moment } from './moment.ts';
 
 export class Occurrences {
   readonly #listeners = new Set<(node: NodeId) => void>();
@@ -32,7 +32,7 @@ export class Occurrences {
       const abort = (): void => finish();
       const listener = (node: NodeId): void => {
         const count = this.#counts.get(node)! - (before.get(node) ?? 0);
-        if (count === nth && (wanted ?? node) === node) finish(withoutHolding(node));
+        if (count === nth && (wanted ?? node) === node) finish(unheldNode(node));
       };
       this.#listeners.add(listener);
       signal.addEventListener('abort', abort);

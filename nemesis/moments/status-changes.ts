@@ -2,7 +2,7 @@
 import type { NodeId, ProgramStatus } from '../../systems/contract.ts';
 import type { Clock } from '../clock.ts';
 import type { NemesisHost } from '../host.ts';
-import { withoutHolding, type HeldNode, type Moment } from './moment.ts';
+import { unheldNode, type HeldNode, type Moment } from './moment.ts';
 
 /** Polling intervals in ms. While no node leads, an election is about to change roles. */
 const POLL_INTERVALS_MS = { led: 120, leaderless: 40 } as const;
@@ -32,7 +32,7 @@ export async function nextStatusChange(
       latest.set(node, status);
       if (before === undefined || (wanted ?? node) !== node || !isChange(moment, before, status)) continue;
       changes.set(node, (changes.get(node) ?? 0) + 1);
-      if (changes.get(node) === nth && !signal.aborted) return withoutHolding(node);
+      if (changes.get(node) === nth && !signal.aborted) return unheldNode(node);
     }
     const isLed = statuses.some((status) => status?.role === leaderRole);
     await clock.sleepUntil(start + (isLed ? POLL_INTERVALS_MS.led : POLL_INTERVALS_MS.leaderless), signal);

@@ -59,9 +59,9 @@ export class MemoryHost implements NemesisHost {
   /** Log of all changes, such as `12 crash n1`. */
   readonly log: string[] = [];
   /** How many more times to reject a change, keyed by `crash` or `crash n1`, for example. */
-  readonly failing = new Map<string, number>();
+  readonly failingChanges = new Map<string, number>();
   /** Changes that never settle. */
-  readonly hanging = new Set<string>();
+  readonly hangingChanges = new Set<string>();
   /** If true, cut links still deliver bytes. */
   leaksCutLinks = false;
   /** If true, paused nodes still respond. */
@@ -73,9 +73,9 @@ export class MemoryHost implements NemesisHost {
   /** If true, nodes ignore a graceful shutdown and have to be killed. */
   ignoresShutdown = false;
   /** If true, nodes do not use their disks. */
-  quiet = false;
+  hasIdleDisks = false;
   /** Nodes that have stored nothing. */
-  readonly empty = new Set<NodeId>();
+  readonly nodesWithoutData = new Set<NodeId>();
   leader: NodeId | undefined;
   term = 1;
   readonly #clock: VirtualClock;
@@ -221,7 +221,7 @@ export class MemoryHost implements NemesisHost {
       if (state !== 'down' && state !== 'halted')
         throw new Error(`can't flip a bit of ${node}: it is ${state}`);
     });
-    if (this.empty.has(node)) return undefined;
+    if (this.nodesWithoutData.has(node)) return undefined;
     this.#disks.get(node)!.damaged = true;
     return { file: 'log', offset: Math.floor(where * 1000) };
   }
@@ -274,7 +274,7 @@ export class MemoryHost implements NemesisHost {
   }
 
   /** Lists the current faults, such as `n1→n2 stall` or `n3 paused`. Empty if everything is healed. */
-  broken(): string[] {
+  activeFaults(): string[] {
     const broken: string[] = [];
     for (const [link, { cut, shape }] of this.#links) {
       if (cut !== undefined) broken.push(`${link} ${cut}`);
@@ -308,7 +308,8 @@ export class MemoryHost implements NemesisHost {
   /** Adds the syncs since the last update. Call this before changing the node's state. */
   #countSyncs(node: NodeId): void {
     const disk = this.#disks.get(node)!;
-    const passed = this.state(node) === 'up' && !this.quiet ? this.#clock.now() - disk.countedUntil : 0;
+    const passed =
+      this.state(node) === 'up' && !this.hasIdleDisks ? this.#clock.now() - disk.countedUntil : 0;
     disk.countedUntil = this.#clock.now();
     this.#addSyncs(disk, passed);
   }
@@ -316,7 +317,7 @@ export class MemoryHost implements NemesisHost {
   /** Simulates one sync after a change. The node halts if its disk fails. */
   #sync(node: NodeId): void {
     const disk = this.#disks.get(node)!;
-    if (this.state(node) !== 'up' || this.quiet) return;
+    if (this.state(node) !== 'up' || this.hasIdleDisks) return;
     this.#addSyncs(disk, 1);
     const fails = disk.activeFault !== null && disk.activeFault.kind !== 'slow' && !this.ignoresFaults;
     if (fails && !this.survivesDiskFaults) this.#states.set(node, 'halted');
@@ -334,16 +335,16 @@ export class MemoryHost implements NemesisHost {
   async #applyChange(change: HostChange, what: string, make: () => void, more = ''): Promise<void> {
     await this.#clock.sleep(1);
     this.#refuse(change, what);
-    if (this.hanging.has(change)) await new Promise(() => undefined);
+    if (this.hangingChanges.has(change)) await new Promise(() => undefined);
     make();
     this.log.push(`${this.#clock.now()} ${change} ${what}${more}`);
   }
 
   #refuse(change: HostChange, what: string): void {
     for (const name of [change, `${change} ${what}`]) {
-      const left = this.failing.get(name) ?? 0;
+      const left = this.failingChanges.get(name) ?? 0;
       if (left === 0) continue;
-      this.failing.set(name, left - 1);
+      this.failingChanges.set(name, left - 1);
       throw new Error(`${change} refused`);
     }
   }

@@ -29,29 +29,33 @@ export const partitionEntry = (
 });
 export const halvesPartition = (timing: Timing): NemesisEntry =>
   partitionEntry(timing, { shape: 'random-halves' });
-export const pauseOf = (node: string, timing: Timing): NemesisEntry => ({
+export const pauseNodeEntry = (node: string, timing: Timing): NemesisEntry => ({
   fault: 'pause',
   target: { node },
   timing,
 });
-export const crashOf = (node: string, timing: Timing): NemesisEntry => ({
+export const crashEntry = (node: string, timing: Timing): NemesisEntry => ({
   fault: 'crash',
   target: { node },
   timing,
 });
-export const shutdownOf = (node: string, timing: Timing): NemesisEntry => ({
+export const shutdownEntry = (node: string, timing: Timing): NemesisEntry => ({
   fault: 'shutdown',
   target: { node },
   timing,
 });
 
-export const diskOf = (node: string, trouble: 'slow' | 'fail' | 'full', timing: Timing): NemesisEntry => ({
+export const diskEntry = (node: string, trouble: 'slow' | 'fail' | 'full', timing: Timing): NemesisEntry => ({
   fault: 'disk',
   target: { node },
   ...(trouble === 'slow' ? { trouble, delay: 50 } : { trouble }),
   timing,
 });
-export const flipOf = (target: Target, timing: Timing): NemesisEntry => ({ fault: 'flip', target, timing });
+export const flipEntry = (target: Target, timing: Timing): NemesisEntry => ({
+  fault: 'flip',
+  target,
+  timing,
+});
 
 export class NemesisFixture {
   readonly clock = new VirtualClock();
@@ -65,7 +69,7 @@ export class NemesisFixture {
     this.host = new MemoryHost(this.clock, count);
   }
 
-  get setting(): NemesisContext {
+  get context(): NemesisContext {
     return {
       host: this.host,
       clients: { count: 0, hold: () => expect.unreachable('a scene has no clients') },
@@ -77,11 +81,11 @@ export class NemesisFixture {
   }
 
   run(entries: readonly NemesisEntry[], seed = 1): Promise<readonly RecordedFault[]> {
-    return this.clock.run(runNemesis({ ...this.setting, entries, seed }));
+    return this.clock.run(runNemesis({ ...this.context, entries, seed }));
   }
 
   replay(schedule: readonly RecordedFault[]): Promise<readonly RecordedFault[]> {
-    return this.clock.run(runSchedule({ ...this.setting, schedule }));
+    return this.clock.run(runSchedule({ ...this.context, schedule }));
   }
 
   /** Returns one line per record: `1000 nemesis-0 ok pause.start {"about":"n1", …}`. */
@@ -91,13 +95,13 @@ export class NemesisFixture {
     );
   }
 
-  of(type: NemesisRecord['type'], f: string): (NemesisRecord & { readonly at: number })[] {
+  recordsOf(type: NemesisRecord['type'], f: string): (NemesisRecord & { readonly at: number })[] {
     return this.records.filter((record) => record.type === type && record.f === f);
   }
 
   /** Asserts that all faults are healed, the heal was recorded and no timer is pending. */
   expectHealed(): void {
-    expect(this.host.broken(), this.transcript().join('\n')).toEqual([]);
+    expect(this.host.activeFaults(), this.transcript().join('\n')).toEqual([]);
     expect(this.records.at(-1)).toMatchObject({
       process: 'nemesis',
       type: 'ok',

@@ -8,13 +8,13 @@ const MIN_UTF16_DECODE_LENGTH = 2048;
 const isLittleEndian = new Uint8Array(new Uint16Array([1]).buffer)[0] === 1;
 const utf16Decoder = new TextDecoder(isLittleEndian ? 'utf-16le' : 'utf-16be', { ignoreBOM: true });
 
-export function textOf(bytes: Uint8Array): string {
+export function bytesToText(bytes: Uint8Array): string {
   return bytes.length < MIN_UTF16_DECODE_LENGTH
     ? String.fromCharCode(...bytes)
     : utf16Decoder.decode(new Uint16Array(bytes));
 }
 
-export function bytesOf(text: string): Uint8Array {
+export function textToBytes(text: string): Uint8Array {
   const bytes = new Uint8Array(text.length);
   for (let at = 0; at < text.length; at++) bytes[at] = text.charCodeAt(at);
   return bytes;

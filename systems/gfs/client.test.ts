@@ -6,7 +6,7 @@ import { describe, expect, test } from 'vitest';
 import { EventQueue } from '../../harness/hosts/sim/event-queue.ts';
 import { VirtualTimeline } from '../../harness/hosts/sim/timeline.ts';
 import type { ClientEnv, Completion, Invocation, Message } from '../contract.ts';
-import { bytesOf } from './bytes.ts';
+import { textToBytes } from './bytes.ts';
 import { GfsClient } from './client.ts';
 import { settingsFrom } from './settings.ts';
 
@@ -102,7 +102,7 @@ describe.each<[string, Script, Invocation, Completion]>([
   ['a malformed response', ['what?'], CREATE, { type: 'info', error: 'timeout' }],
   [
     'a read',
-    [LOCATION_RESPONSE, { ok: { length: 9 }, bytes: bytesOf('text') }],
+    [LOCATION_RESPONSE, { ok: { length: 9 }, bytes: textToBytes('text') }],
     READ,
     { type: 'ok', value: 'text', node: 'n2' },
   ],

@@ -16,13 +16,13 @@ import { extendObject } from '../../history/extend-object.ts';
 import type { Client, ClientEnv, Completion, Invocation, Json, NodeId } from '../contract.ts';
 import { isCount, isObject } from '../../history/json.ts';
 import type { Bugs } from './bugs.ts';
-import { bytesOf, isBytes, concatenate, textOf } from './bytes.ts';
+import { textToBytes, isBytes, concatenate, bytesToText } from './bytes.ts';
 import type { ChunkLocation } from './locations.ts';
 import { Locator } from './locator.ts';
 import { Mutator, type TargetFile } from './mutator.ts';
 import { Operation } from './operation.ts';
-import { recordsIn } from './record-frames.ts';
-import { MAX_PIECE_BYTES, pieceIn, type Location, type ReadResponse } from './requests.ts';
+import { parseRecords } from './record-frames.ts';
+import { MAX_PIECE_BYTES, parseReadResponse, type Location, type ReadResponse } from './requests.ts';
 import { MASTER } from './roles.ts';
 import type { Settings } from './settings.ts';
 
@@ -71,17 +71,17 @@ export class GfsClient implements Client {
       case 'read':
         if (isCount(offset) && isCount(length)) {
           return this.#read(operation, { path: key, create }, offset, length, (content, node) =>
-            operation.finish({ type: 'ok', value: textOf(content), node }),
+            operation.finish({ type: 'ok', value: bytesToText(content), node }),
           );
         }
         break;
       case 'write':
         if (isCount(offset) && typeof data === 'string' && isBytes(data))
-          return this.#mutator.write(operation, { path: key, create }, offset, bytesOf(data));
+          return this.#mutator.write(operation, { path: key, create }, offset, textToBytes(data));
         break;
       case 'append':
         if (typeof data === 'string' && isBytes(data))
-          return this.#mutator.append(operation, { path: key, create }, bytesOf(data));
+          return this.#mutator.append(operation, { path: key, create }, textToBytes(data));
     }
     operation.refuse('bad-request');
   }
@@ -240,7 +240,7 @@ export class GfsClient implements Client {
     const found: (readonly Json[])[] = [];
     const keep = (index: number, content: Uint8Array): void => {
       const base = index * chunkSize;
-      found[index] = recordsIn(content).map(([offset, data]) => [base + offset, data]);
+      found[index] = parseRecords(content).map(([offset, data]) => [base + offset, data]);
     };
     const last = { path, index: -1, isForWriting: false, create };
     this.#locator.locate(operation, last, ({ count }) => {
@@ -310,7 +310,7 @@ export class GfsClient implements Client {
     const node = this.#settings.strong ? primary : any;
     if (node === null || node === undefined) return again();
     operation.request(node, { f: 'read', handle, version, offset, length }, { matters: true }, (response) => {
-      const piece = pieceIn(response);
+      const piece = parseReadResponse(response);
       if (piece !== undefined) return then(piece, node);
       this.#locator.forget(path, index);
       again();

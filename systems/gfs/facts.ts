@@ -32,11 +32,21 @@ export interface ChunkFacts {
 
 export function factsOfChunks(holdings: Holdings, served: ReadonlyMap<Handle, readonly Version[]>): Json {
   const chunks = [...holdings.chunks.values()].slice(-MAX_CHUNKS).map((chunk): [string, Json] => {
-    const { handle, version, begun, isLearning: learning, damaged, commit, hash, length, last } = chunk;
+    const {
+      handle,
+      version,
+      begunVersion,
+      isAwaitingContent: learning,
+      damaged,
+      commit,
+      hash,
+      length,
+      last,
+    } = chunk;
     const { strong } = holdings.settings;
     const facts: ChunkFacts & { readonly [name: string]: Json } = {
       version,
-      begun,
+      begun: begunVersion,
       whole: !learning && !damaged,
       leads: holdings.primaries.get(handle)?.hasValidLease ?? false,
       served: served.get(handle) ?? [],
@@ -56,7 +66,7 @@ export type ReportedChunk = ChunkFacts & { readonly handle: string };
 let lastParsed: { readonly facts: Json | undefined; readonly chunks: readonly ReportedChunk[] } | undefined;
 
 /** Parses recorded facts, which may come from another Faultline version. Malformed entries are ignored. */
-export function chunksIn(facts: Json | undefined): readonly ReportedChunk[] {
+export function parseReportedChunks(facts: Json | undefined): readonly ReportedChunk[] {
   if (lastParsed === undefined || lastParsed.facts !== facts)
     lastParsed = { facts, chunks: parseChunkFacts(facts) };
   return lastParsed.chunks;

@@ -6,7 +6,7 @@
  * after the newer one, which allows for delayed status responses.
  */
 import type { Broken, Invariant, NodeSample } from '../contract.ts';
-import { chunksIn } from './facts.ts';
+import { parseReportedChunks } from './facts.ts';
 
 /** The longest expected delay of a status response, in ns. */
 const MAX_STATUS_DELAY_NS = 1e9;
@@ -17,7 +17,7 @@ class OnePrimaryPerVersion implements Invariant {
   readonly #primaries = new Map<string, string>();
 
   observe({ node, status }: NodeSample): Broken | undefined {
-    for (const { handle, served } of chunksIn(status?.facts)) {
+    for (const { handle, served } of parseReportedChunks(status?.facts)) {
       for (const version of served) {
         const key = `${handle} ${version}`;
         const other = this.#primaries.get(key) ?? node;
@@ -47,7 +47,7 @@ class OneLeaseAtATime implements Invariant {
   readonly #latestLeases = new Map<string, Lease>();
 
   observe({ node, time, status }: NodeSample): Broken | undefined {
-    for (const { handle, version, leads } of chunksIn(status?.facts)) {
+    for (const { handle, version, leads } of parseReportedChunks(status?.facts)) {
       if (!leads) continue;
       const latest = this.#latestLeases.get(handle);
       if (latest === undefined || latest.version < version) {
@@ -82,7 +82,9 @@ class ReplicasEqual implements Invariant {
   }
 
   observe({ node, status }: NodeSample): Broken | undefined {
-    for (const { handle, version, begun, commit, whole, hash, length } of chunksIn(status?.facts)) {
+    for (const { handle, version, begun, commit, whole, hash, length } of parseReportedChunks(
+      status?.facts,
+    )) {
       if (!whole || hash === 0) continue;
       const key = `${handle} ${version} ${begun} ${commit}`;
       const other = this.#contents.get(key);
@@ -125,7 +127,7 @@ class CommittedSurvives implements Invariant {
   readonly #chunks = new Map<string, Map<number, ChunkProgress>>();
 
   observe({ node, status }: NodeSample): Broken | undefined {
-    for (const chunk of chunksIn(status?.facts)) {
+    for (const chunk of parseReportedChunks(status?.facts)) {
       const { handle, version, begun, whole, leads, commit, last } = chunk;
       if (!whole || last === undefined) continue;
       const versions = this.#versionsOf(handle);

@@ -3,7 +3,7 @@
  * Acknowledged data must be complete, and must never overwrite later writes.
  */
 import { expect, test } from 'vitest';
-import { draws } from '../../testing/same-draws.ts';
+import { caseCount } from '../../testing/same-draws.ts';
 import type { Completion } from '../contract.ts';
 import { beginOperation, runUntilComplete, startedCluster } from './testing/drive.ts';
 
@@ -17,7 +17,7 @@ const OPTIONS = {
   attemptTimeout: 200,
 };
 
-const SEEDS = Array.from({ length: draws(12, 1) }, (_, before) => before + 1);
+const SEEDS = Array.from({ length: caseCount(12, 1) }, (_, before) => before + 1);
 
 test.each(SEEDS)(
   'long writes stay correct under message loss and chunkserver crashes (seed %i)',

@@ -183,7 +183,7 @@ export class Mutator {
     { seq, data, push }: MutationData,
     target: PushTarget,
   ): DataPush {
-    if (push?.isTo(target) === true) return push;
+    if (push?.hasTarget(target) === true) return push;
     return new DataPush(
       operation,
       limiter,

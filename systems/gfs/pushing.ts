@@ -76,7 +76,7 @@ export class DataPush {
     return this.#missingPieces === 0;
   }
 
-  isTo({ handle, version, primary }: PushTarget): boolean {
+  hasTarget({ handle, version, primary }: PushTarget): boolean {
     const target = this.#target;
     return target.handle === handle && target.version === version && target.primary === primary;
   }

@@ -3,7 +3,7 @@
  * lets readers skip padding and the fragments of failed appends.
  */
 import { encodeRecord, HEADER_BYTES, recordAt } from '../kit/records.ts';
-import { textOf } from './bytes.ts';
+import { bytesToText } from './bytes.ts';
 
 /** The offset of the data within a frame. A record's reported offset is that of its data. */
 export const DATA_IN_FRAME = HEADER_BYTES;
@@ -13,13 +13,13 @@ export function frameRecord(data: Uint8Array): Uint8Array {
 }
 
 /** Returns all complete records in a chunk's content, each with the offset of its data. */
-export function recordsIn(content: Uint8Array): readonly (readonly [offset: number, data: string])[] {
+export function parseRecords(content: Uint8Array): readonly (readonly [offset: number, data: string])[] {
   const found: (readonly [number, string])[] = [];
   for (let at = 0; at + HEADER_BYTES <= content.length;) {
     const data = recordAt(content, at);
     if (data === undefined) at++;
     else {
-      found.push([at + DATA_IN_FRAME, textOf(data)]);
+      found.push([at + DATA_IN_FRAME, bytesToText(data)]);
       at += HEADER_BYTES + data.length;
     }
   }

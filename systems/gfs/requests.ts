@@ -148,7 +148,7 @@ export function isLocation(json: Json): json is Location {
 }
 
 /** Extracts the result of a read. Returns undefined for any other response. */
-export function pieceIn(response: Response | undefined): ReadResponse | undefined {
+export function parseReadResponse(response: Response | undefined): ReadResponse | undefined {
   if (response === undefined || !('ok' in response) || !('bytes' in response)) return undefined;
   const { ok, bytes: data } = response;
   return isObject(ok) && isCount(ok.length) ? { data, length: ok.length } : undefined;
@@ -178,7 +178,7 @@ export function isMasterRequest(body: Message): body is MasterRequest {
 }
 
 /** Parses a chunkserver request, or returns undefined if it is malformed. The bytes of a push become its `data`. */
-export function chunkRequestIn(body: Message): ChunkRequest | undefined {
+export function parseChunkRequest(body: Message): ChunkRequest | undefined {
   if (!isWireRequest(body)) return undefined;
   if (body.f !== 'push') return body;
   const data = bytesOf(body);

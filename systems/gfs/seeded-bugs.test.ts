@@ -110,9 +110,9 @@ const scenarios: { readonly [bug in Bug]: Scenario } = {
           const message = parseMessage(arriving.parcel.message.json);
           const isMutation = message?.type === 'prepare' && message.mutations.length > 0;
           if (from === primary && to === swapped && isMutation && waiting.length < 2) waiting.push(arriving);
-          else cluster.letIn(arriving);
+          else cluster.admit(arriving);
         }
-        if (waiting.length === 2) for (const arriving of waiting.splice(0).reverse()) cluster.letIn(arriving);
+        if (waiting.length === 2) for (const arriving of waiting.splice(0).reverse()) cluster.admit(arriving);
       }
       cluster.isHoldingMessages = false;
       cluster.queue.run(100);

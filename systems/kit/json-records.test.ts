@@ -4,7 +4,7 @@ import { expect, test } from 'vitest';
 import type { Json } from '../contract.ts';
 import { encodeJson, parseAll } from './json-records.ts';
 import { encodeTextRecord, scanRecords } from './records.ts';
-import { draws } from '../../testing/same-draws.ts';
+import { caseCount } from '../../testing/same-draws.ts';
 
 const anyJson = fc.letrec<{ json: Json }>((tie) => ({
   json: fc.oneof(
@@ -27,7 +27,7 @@ test('encodeJson gives the same record as encoding the JSON text, for any value 
         expect(records).toEqual(given.map((json) => encodeTextRecord(JSON.stringify(json))));
       },
     ),
-    { numRuns: draws(500) },
+    { numRuns: caseCount(500) },
   );
   for (const length of [1, 2020, 2032, 2033, 2034, 2035, 2036, 2037, 5000, 70_000]) {
     const json = 'x'.repeat(length);

@@ -16,12 +16,12 @@ import type { Disk, DiskToken, Json } from '../contract.ts';
 import { isCount, isList, isObject } from '../../history/json.ts';
 import { CorruptFile, decodeText, encodeJson, parseAll, parseJson } from './json-records.ts';
 import { encodeRecord, scanRecords } from './records.ts';
-import { recordOf } from './run-record.ts';
+import { encodeEntriesRecord } from './run-record.ts';
 import { allocateBytes } from './slab.ts';
 
 const LOG_FILE = 'log';
 /** Entries per record when the file is rewritten. Limits the size of each JSON string in memory. */
-const REWRITE_RUN = 1024;
+const ENTRIES_PER_RECORD = 1024;
 
 /** A log index, with the term that distinguishes the entry from one at the same index in another log. */
 export interface Position {
@@ -34,7 +34,7 @@ type LogEntry = readonly [term: number, ...rest: readonly Json[]];
 
 /** System-specific validation and sizing of log entries. */
 export interface EntryKind<Entry extends LogEntry> {
-  readonly is: (json: Json) => json is Entry;
+  readonly isEntry: (json: Json) => json is Entry;
   /** Returns the number of characters that count towards the message size limit. */
   readonly size: (entry: Entry) => number;
 }
@@ -116,7 +116,7 @@ export class Log<Entry extends LogEntry> {
   write(from: number, entries: readonly Entry[]): void {
     this.#truncateAfter(from - 1);
     for (const entry of entries) this.#entries.push(entry);
-    this.#disk.append(LOG_FILE, recordOf(from, entries));
+    this.#disk.append(LOG_FILE, encodeEntriesRecord(from, entries));
     this.#dirty = true;
     this.sync();
   }
@@ -196,7 +196,7 @@ export class Log<Entry extends LogEntry> {
       this.#entries = [];
       return undefined;
     }
-    if (!isCount(from) || !isList(entries) || !entries.every(this.#kind.is)) return 'not a log record';
+    if (!isCount(from) || !isList(entries) || !entries.every(this.#kind.isEntry)) return 'not a log record';
     if (from <= this.#startPosition.index || from > this.lastIndex + 1) {
       return `entries from ${from} do not follow a log from ${this.#startPosition.index} to ${this.lastIndex}`;
     }
@@ -224,8 +224,8 @@ export class Log<Entry extends LogEntry> {
   #rewriteFile(): void {
     const { index, term } = this.#startPosition;
     const pieces = [encodeJson({ start: { index, term } })];
-    for (let at = 0; at < this.#entries.length; at += REWRITE_RUN) {
-      const run = this.#entries.slice(at, at + REWRITE_RUN);
+    for (let at = 0; at < this.#entries.length; at += ENTRIES_PER_RECORD) {
+      const run = this.#entries.slice(at, at + ENTRIES_PER_RECORD);
       pieces.push(encodeJson({ from: index + 1 + at, entries: run }));
     }
     pieces.push(SEAL_RECORD);

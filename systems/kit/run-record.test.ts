@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import type { Json } from '../contract.ts';
 import { encodeJson } from './json-records.ts';
-import { recordOf } from './run-record.ts';
+import { encodeEntriesRecord } from './run-record.ts';
 
 test('the record cache reuses the encoding of an identical batch of entries, and never that of a different one', () => {
   const runs: readonly (readonly Json[])[] = [
@@ -18,7 +18,8 @@ test('the record cache reuses the encoding of an identical batch of entries, and
   ];
   // Both indexes map to the same slot of the cache.
   for (const from of [9, 17])
-    for (const entries of runs) expect(recordOf(from, entries)).toEqual(encodeJson({ from, entries }));
+    for (const entries of runs)
+      expect(encodeEntriesRecord(from, entries)).toEqual(encodeJson({ from, entries }));
   const entries = [[3, ['put', 1, 'c']]];
-  expect(recordOf(9, structuredClone(entries))).toBe(recordOf(9, entries));
+  expect(encodeEntriesRecord(9, structuredClone(entries))).toBe(encodeEntriesRecord(9, entries));
 });

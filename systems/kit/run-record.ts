@@ -14,7 +14,7 @@ const recordCache: {
   readonly record: Uint8Array;
 }[] = [];
 
-export function recordOf(from: number, entries: readonly Json[]): Uint8Array {
+export function encodeEntriesRecord(from: number, entries: readonly Json[]): Uint8Array {
   const last = recordCache[from % CACHE_SIZE];
   if (last !== undefined && last.from === from && areDeeplyEqual(last.entries, entries)) return last.record;
   const record = encodeJson({ from, entries });

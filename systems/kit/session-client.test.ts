@@ -8,7 +8,11 @@ import { EventQueue } from '../../harness/hosts/sim/event-queue.ts';
 import { VirtualTimeline } from '../../harness/hosts/sim/timeline.ts';
 import { SessionClient } from './session-client.ts';
 
-const service = { isRead: ({ f }: Invocation) => f === 'get', answering: ['get'], attemptTimeout: 100 };
+const service = {
+  isRead: ({ f }: Invocation) => f === 'get',
+  valueReturningFunctions: ['get'],
+  attemptTimeout: 100,
+};
 const NO_RESPONSE = 'silence';
 const NOT_SENT = 'not sent';
 /** The responses to consecutive requests. The last one repeats forever. */

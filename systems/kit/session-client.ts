@@ -35,7 +35,7 @@ export interface ServiceConfig {
   /** Returns whether an operation is read-only and therefore needs no session. */
   readonly isRead: (invocation: Invocation) => boolean;
   /** Operations whose response becomes the completion's value. */
-  readonly answering: readonly string[];
+  readonly valueReturningFunctions: readonly string[];
   /** Timeout in ms for one node, after which the client tries another. */
   readonly attemptTimeout: number;
 }
@@ -114,7 +114,7 @@ export class SessionClient implements Client {
 
   #onResponse(operation: Operation, node: NodeId, response: Response): void {
     if ('ok' in response) {
-      const answers = this.#service.answering.includes(operation.invocation.f);
+      const answers = this.#service.valueReturningFunctions.includes(operation.invocation.f);
       this.#finish(operation, answers ? { type: 'ok', value: response.ok, node } : { type: 'ok', node });
     } else if ('mismatch' in response) {
       this.#finish(operation, { type: 'fail', error: MISMATCH, node });

@@ -90,7 +90,7 @@ export class Coordinator implements Node {
       this.#env.log('worker timed out', { worker });
       this.#env.reached('worker-dead');
       for (const job of this.#registry.open) {
-        for (const map of job.mapsAt(worker)) this.#markMapLost(job, map);
+        for (const map of job.splitsStoredOn(worker)) this.#markMapLost(job, map);
       }
     }
     this.#schedule();
@@ -174,7 +174,7 @@ export class Coordinator implements Node {
     if (assigned !== undefined) {
       if (running?.attempt === assigned.number || assigned.age === 0) return;
       // Resend the assignment in case it was lost. Workers ignore duplicates.
-      if (assigned.told !== undefined) this.#send(worker, assigned.told);
+      if (assigned.assignment !== undefined) this.#send(worker, assigned.assignment);
       else scheduler.end(assigned.number);
     } else if (running !== null) this.#adoptAttempt(worker, running);
   }
@@ -300,7 +300,7 @@ export class Coordinator implements Node {
 
   #schedule(): void {
     if (!this.#isServing) return;
-    for (const worker of this.#scheduler.free) {
+    for (const worker of this.#scheduler.idleWorkers) {
       const next = this.#scheduler.next(worker, this.#registry.open);
       if (next === undefined) continue;
       if (next.backup) this.#env.reached('backup');

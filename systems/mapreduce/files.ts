@@ -25,7 +25,7 @@ export function checksumOf(bytes: Uint8Array): FileChecksum {
   return { length: bytes.length, crc: crc32(bytes, 0, bytes.length) };
 }
 
-export function isSum(bytes: Uint8Array, { length, crc }: FileChecksum): boolean {
+export function matchesChecksum(bytes: Uint8Array, { length, crc }: FileChecksum): boolean {
   return bytes.length === length && crc32(bytes, 0, bytes.length) === crc;
 }
 
@@ -38,7 +38,11 @@ export function decode(bytes: Uint8Array): string {
 }
 
 /** Returns about `size` bytes (at least one character) of text from `offset`, and the offset of the next piece. */
-export function pieceAt(bytes: Uint8Array, offset: number, size: number): { text: string; next: number } {
+export function readTextPiece(
+  bytes: Uint8Array,
+  offset: number,
+  size: number,
+): { text: string; next: number } {
   let next = Math.min(bytes.length, offset + size);
   // Do not split a UTF-8 character. Continuation bytes have the form 10xxxxxx.
   while (next < bytes.length && (bytes[next]! & 0xc0) === 0x80) next++;

@@ -5,7 +5,7 @@ import { MapReduceClient } from './client.ts';
 import { Coordinator } from './coordinator.ts';
 import { addModule } from './jobs/module.ts';
 import { marks } from './marks.ts';
-import { moduleIn, options, settingsFrom } from './settings.ts';
+import { jobModulePath, options, settingsFrom } from './settings.ts';
 import { Worker } from './worker.ts';
 
 export const system: System = {
@@ -19,7 +19,7 @@ export const system: System = {
   options,
   marks,
   async prepare({ options }, load) {
-    const module = moduleIn(options);
+    const module = jobModulePath(options);
     if (module !== '') addModule(module, await load(module));
   },
   createNode(env, config) {

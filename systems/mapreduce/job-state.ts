@@ -80,7 +80,7 @@ export class JobState {
   }
 
   /** Returns the splits whose output is on this worker's disk. */
-  mapsAt(worker: NodeId): readonly number[] {
+  splitsStoredOn(worker: NodeId): readonly number[] {
     return this.#completedMaps.flatMap((done) => (done.worker === worker ? [done.map] : []));
   }
 
@@ -92,7 +92,7 @@ export class JobState {
     this.#mapCompletions[record.map] = { record, isThere: true };
   }
 
-  lost(map: number): void {
+  markMapLost(map: number): void {
     const done = this.#mapCompletions[map];
     if (done?.isThere !== true) return;
     this.#mapsDone--;

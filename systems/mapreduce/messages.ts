@@ -142,7 +142,7 @@ const MAX_TEXT_LENGTH = 2 * 1024 * 1024;
 export function parseMessage(json: AnyMessage): Message | undefined {
   if (!isObject(json)) return undefined;
   const { type, attempt } = json;
-  if (type === 'beat') return parseBeat(json);
+  if (type === 'beat') return parseHeartbeat(json);
   if (type === 'forget') return areCounts(json.jobs) ? { type, jobs: json.jobs } : undefined;
   if (!isCount(attempt)) return undefined;
   switch (type) {
@@ -189,7 +189,13 @@ export function parseMessage(json: AnyMessage): Message | undefined {
   }
 }
 
-function parseBeat({ life, running, keeps }: { readonly [key: string]: Json }): HeartbeatMessage | undefined {
+function parseHeartbeat({
+  life,
+  running,
+  keeps,
+}: {
+  readonly [key: string]: Json;
+}): HeartbeatMessage | undefined {
   if (!isCount(life) || !areCounts(keeps)) return undefined;
   if (running === null) return { type: 'beat', life, running, keeps };
   const name = parseTask(running);
@@ -220,7 +226,7 @@ function parseResult(
     case 'mapped': {
       const { buckets, lines, pairs } = json;
       if (!isList(buckets) || !isCount(lines) || !isCount(pairs)) return undefined;
-      const sums = buckets.map(parseSum);
+      const sums = buckets.map(parseChecksum);
       return sums.every((sum) => sum !== undefined)
         ? { type, attempt, task, buckets: sums, lines, pairs }
         : undefined;
@@ -233,7 +239,7 @@ function parseResult(
     }
     case 'reduced': {
       const { keys, out } = json;
-      const sum = parseSum(json);
+      const sum = parseChecksum(json);
       return sum !== undefined && isCount(keys) && isCount(out)
         ? { type, attempt, task, keys, out, ...sum }
         : undefined;
@@ -249,14 +255,14 @@ function parseTask(json: Json | undefined): TaskName | undefined {
     : undefined;
 }
 
-export function parseSum(json: Json): FileChecksum | undefined {
+export function parseChecksum(json: Json): FileChecksum | undefined {
   if (!isObject(json)) return undefined;
   const { length, crc } = json;
   return isCount(length) && isCount(crc) ? { length, crc } : undefined;
 }
 
 function parseSource(json: Json): MapOutputSource | undefined {
-  const sum = parseSum(json);
+  const sum = parseChecksum(json);
   if (sum === undefined || !isObject(json)) return undefined;
   const { map, attempt, worker } = json;
   return isCount(map) && isCount(attempt) && isText(worker, MAX_TEXT_LENGTH)

@@ -9,7 +9,7 @@ import type { Disk, DiskToken } from '../contract.ts';
 import { CorruptFile } from '../kit/json-records.ts';
 import { encodeRecord, scanRecords } from '../kit/records.ts';
 import type { Bugs } from './bugs.ts';
-import { encode, isSum, type FileChecksum } from './files.ts';
+import { encode, matchesChecksum, type FileChecksum } from './files.ts';
 import type { TaskName } from './messages.ts';
 
 const TEMPORARY_PREFIX = 'tmp-';
@@ -53,7 +53,7 @@ export class OutputStore {
   isWhole(attempt: number, task: TaskName, sum: FileChecksum): boolean {
     if (this.sizeOf(attempt) !== sum.length) return false;
     if (this.#writesInPlace) return true;
-    if (isSum(this.#disk.read(this.#fileOf(attempt, task)) ?? new Uint8Array(), sum)) return true;
+    if (matchesChecksum(this.#disk.read(this.#fileOf(attempt, task)) ?? new Uint8Array(), sum)) return true;
     this.drop(attempt, task);
     return false;
   }

@@ -5,7 +5,7 @@
 import type { Json, NodeId } from '../contract.ts';
 import { isCount, isList, isObject } from '../../history/json.ts';
 import type { FileChecksum } from './files.ts';
-import { parseSum } from './messages.ts';
+import { parseChecksum } from './messages.ts';
 
 export type LogRecord =
   /** The coordinator started for the `epoch`th time. New job and attempt numbers are derived from the epoch. */
@@ -65,7 +65,7 @@ export function parseRecord(json: Json | undefined): LogRecord | undefined {
 function parseMap(json: { readonly [key: string]: Json }, job: number): MapRecord | undefined {
   const { map, attempt, worker, buckets, lines, pairs } = json;
   if (!isCount(map) || !isCount(attempt) || typeof worker !== 'string' || !isList(buckets)) return undefined;
-  const sums = buckets.map(parseSum);
+  const sums = buckets.map(parseChecksum);
   return sums.every((sum) => sum !== undefined) && isCount(lines) && isCount(pairs)
     ? { type: 'mapped', job, map, attempt, worker, buckets: sums, lines, pairs }
     : undefined;
@@ -73,7 +73,7 @@ function parseMap(json: { readonly [key: string]: Json }, job: number): MapRecor
 
 function parsePart(json: { readonly [key: string]: Json }, job: number): PartRecord | undefined {
   const { partition, attempt, keys, out } = json;
-  const sum = parseSum(json);
+  const sum = parseChecksum(json);
   return isCount(partition) && isCount(attempt) && isCount(keys) && isCount(out) && sum !== undefined
     ? { type: 'published', job, partition, attempt, keys, out, ...sum }
     : undefined;

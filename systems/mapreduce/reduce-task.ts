@@ -6,7 +6,15 @@
  * worker does not respond, the attempt ends and the map is rerun.
  */
 import type { NodeId } from '../contract.ts';
-import { bucketFile, decode, encode, isSum, concatenate, pieceAt, checksumOf } from './files.ts';
+import {
+  bucketFile,
+  decode,
+  encode,
+  matchesChecksum,
+  concatenate,
+  readTextPiece,
+  checksumOf,
+} from './files.ts';
 import { ReduceRun } from './jobs/reduce-run.ts';
 import type { JobSpec } from './jobs/spec.ts';
 import type { Message, PieceMessage, MapOutputSource, TaskName } from './messages.ts';
@@ -133,7 +141,7 @@ export class ReduceTask implements RunningTask {
   /** Accepts a fetched file. Gives up and returns false if the length or checksum is wrong. */
   #takeFile(bytes: Uint8Array): boolean {
     const source = this.#sources[this.#files.length]!;
-    if (isSum(bytes, source)) this.#files.push(decode(bytes));
+    if (matchesChecksum(bytes, source)) this.#files.push(decode(bytes));
     else if (this.#context.bugs.has('partial-file-read')) {
       const text = decode(bytes);
       this.#files.push(text.slice(0, text.lastIndexOf('\n') + 1));
@@ -172,7 +180,7 @@ export class ReduceTask implements RunningTask {
     this.#writtenBytes = size;
     const { bytes, run } = stage;
     if (size < bytes.length) {
-      const { text } = pieceAt(bytes, size, place.settings.chunk);
+      const { text } = readTextPiece(bytes, size, place.settings.chunk);
       this.#fetchRequest.send(place.coordinator, { type: 'write', attempt, task, offset: size, text });
     } else {
       const { keys, outputLines: out } = run;

@@ -55,7 +55,7 @@ export class Registry {
         job.recordMap(record);
         break;
       case 'lost':
-        job.lost(record.map);
+        job.markMapLost(record.map);
         break;
       case 'published':
         job.publish(record);

@@ -13,7 +13,7 @@ export interface Attempt {
   readonly worker: NodeId;
   readonly task: TaskName;
   /** The assignment message, kept for resending. Undefined for an adopted attempt. */
-  readonly told: AssignMessage | undefined;
+  readonly assignment: AssignMessage | undefined;
   /** The number of ticks since the attempt was assigned. */
   age: number;
 }
@@ -52,7 +52,7 @@ export class Scheduler {
   }
 
   /** The live workers that have no task. */
-  get free(): readonly NodeId[] {
+  get idleWorkers(): readonly NodeId[] {
     return [...this.#workers.values()].flatMap(({ id, alive, attempt }) => (alive && !attempt ? [id] : []));
   }
 
@@ -91,7 +91,7 @@ export class Scheduler {
 
   start(id: NodeId, number: number, task: TaskName, told?: AssignMessage): void {
     const worker = this.#workers.get(id);
-    if (worker !== undefined) worker.attempt = { number, worker: id, task, told, age: 0 };
+    if (worker !== undefined) worker.attempt = { number, worker: id, task, assignment: told, age: 0 };
   }
 
   end(number: number): void {
@@ -109,11 +109,11 @@ export class Scheduler {
     const attempts = (name: TaskName): readonly Attempt[] =>
       running.filter(({ task }) => isSameTask(task, name));
     for (const job of jobs) {
-      const task = tasksOf(job).find((name) => attempts(name).length === 0);
+      const task = runnableTasks(job).find((name) => attempts(name).length === 0);
       if (task !== undefined) return { job, task, backup: false };
     }
     for (const job of jobs) {
-      for (const task of tasksOf(job)) {
+      for (const task of runnableTasks(job)) {
         const [only, another] = attempts(task);
         if (only === undefined || another !== undefined || only.worker === worker) continue;
         if (only.age >= this.#backupAfter) return { job, task, backup: true };
@@ -124,7 +124,7 @@ export class Scheduler {
 }
 
 /** Returns the job's unfinished tasks that may run now, in order. */
-function tasksOf(job: JobState): readonly TaskName[] {
+function runnableTasks(job: JobState): readonly TaskName[] {
   const { number, spec } = job;
   const left = (phase: TaskName['phase'], count: number): TaskName[] => {
     const names: TaskName[] = [];

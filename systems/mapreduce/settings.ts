@@ -119,11 +119,11 @@ export function settingsFrom(values: OptionValues): Settings {
     maxJobs: number('maxJobs'),
     inlineOutput: number('inlineOutput'),
     attemptTimeout: number('attemptTimeout'),
-    module: moduleIn(values),
+    module: jobModulePath(values),
   };
 }
 
 /** Returns the path of the user's job module, or '' if none is set. */
-export function moduleIn({ module }: OptionValues): string {
+export function jobModulePath({ module }: OptionValues): string {
   return typeof module === 'string' ? module : '';
 }

@@ -5,7 +5,7 @@
 import { extendObject } from '../../history/extend-object.ts';
 import type { DiskCompletion, Json, Node, NodeId, NodeStatus, RequestId, TimerId } from '../contract.ts';
 import type { Bugs } from './bugs.ts';
-import { bucketFile, decode, jobOfBucket, pieceAt } from './files.ts';
+import { bucketFile, decode, jobOfBucket, readTextPiece } from './files.ts';
 import { partitionOf } from './jobs/partition.ts';
 import { parseSpec } from './jobs/spec.ts';
 import { MapTask } from './map-task.ts';
@@ -159,7 +159,7 @@ export class Worker implements Node {
       return { type: 'gone', reader, map, attempt };
     }
     this.#lastServedFile = { file, bytes };
-    const { text, next } = pieceAt(bytes, offset, this.#settings.chunk);
+    const { text, next } = readTextPiece(bytes, offset, this.#settings.chunk);
     return { type: 'piece', reader, map, attempt, offset, text, next, end: next >= bytes.length };
   }
 

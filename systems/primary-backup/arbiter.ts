@@ -9,13 +9,13 @@ import { CorruptFile } from '../kit/json-records.ts';
 import type { Bugs } from './bugs.ts';
 import type { MarkingEnv } from './marks.ts';
 import { parseMessage, type ArbiterMessage } from './messages.ts';
-import { INITIAL_RECORD, tryGrant, isTurnRecord, type TurnRecord } from './test-and-set.ts';
+import { INITIAL_RECORD, tryGrant, isArbiterRecord, type ArbiterRecord } from './test-and-set.ts';
 
 export class Arbiter implements Node {
   readonly #env: MarkingEnv;
   readonly #bugs: Bugs;
-  readonly #durableRecord: DurableValue<TurnRecord>;
-  #record: TurnRecord = INITIAL_RECORD;
+  readonly #durableRecord: DurableValue<ArbiterRecord>;
+  #record: ArbiterRecord = INITIAL_RECORD;
   #isWriting = false;
   /** Unprocessed requests. Only each node's newest is kept, because a node has one request outstanding at a time. */
   readonly #waiting = new Map<NodeId, ArbiterMessage>();
@@ -23,7 +23,12 @@ export class Arbiter implements Node {
   constructor(env: MarkingEnv, bugs: Bugs) {
     this.#env = env;
     this.#bugs = bugs;
-    this.#durableRecord = new DurableValue<TurnRecord>(env.disk, 'record', isTurnRecord, INITIAL_RECORD);
+    this.#durableRecord = new DurableValue<ArbiterRecord>(
+      env.disk,
+      'record',
+      isArbiterRecord,
+      INITIAL_RECORD,
+    );
   }
 
   onStart(): void {

@@ -11,7 +11,7 @@ export type StatusFacts = {
 };
 
 /** Parses recorded facts, possibly from another version. Missing or malformed fields are ignored. */
-export function factsIn(json: Json | undefined): StatusFacts {
+export function parseFacts(json: Json | undefined): StatusFacts {
   return {
     served: listAt(json, 'served').filter((epoch) => typeof epoch === 'number'),
     digests: listAt(json, 'digests').filter(isDigest),

@@ -30,7 +30,7 @@ export const system: System = {
     new SessionClient(env, {
       nodes: env.nodes.filter((node) => node !== arbiterOf(env.nodes)),
       isRead: ({ f }) => f === 'get' || f === 'tick',
-      answering: ['get', 'tick', 'draw'],
+      valueReturningFunctions: ['get', 'tick', 'draw'],
       attemptTimeout: settingsFrom(config.options).attemptTimeout,
     }),
 };

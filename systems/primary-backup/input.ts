@@ -62,4 +62,4 @@ function sizeOf([, input]: Entry): number {
 }
 
 /** Entry validation and sizing, for `Log`. */
-export const entries: EntryKind<Entry> = { is: isEntry, size: sizeOf };
+export const entries: EntryKind<Entry> = { isEntry, size: sizeOf };

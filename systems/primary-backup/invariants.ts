@@ -10,7 +10,7 @@
  */
 import type { Broken, Invariant, NodeSample } from '../contract.ts';
 import { FirstReports } from '../kit/first-reports.ts';
-import { factsIn } from './facts.ts';
+import { parseFacts } from './facts.ts';
 
 class OnePrimaryPerEpoch implements Invariant {
   readonly name = 'one-primary-an-epoch';
@@ -18,7 +18,7 @@ class OnePrimaryPerEpoch implements Invariant {
   readonly #primaries = new Map<number, string>();
 
   observe({ node, status }: NodeSample): Broken | undefined {
-    for (const epoch of factsIn(status?.facts).served) {
+    for (const epoch of parseFacts(status?.facts).served) {
       const other = this.#primaries.get(epoch) ?? node;
       this.#primaries.set(epoch, other);
       if (other === node) continue;
@@ -42,7 +42,7 @@ class StatesAgree implements Invariant {
   }
 
   observe({ node, status }: NodeSample): Broken | undefined {
-    for (const [epoch, position, value] of factsIn(status?.facts).digests) {
+    for (const [epoch, position, value] of parseFacts(status?.facts).digests) {
       const first = this.#digests.earlierReport(`${epoch} ${position}`, node, value);
       if (first === undefined || first.value === value) continue;
       const isOne = first.node === node;

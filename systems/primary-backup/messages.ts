@@ -5,7 +5,7 @@
 import type { Json, Message as Carried, NodeId } from '../contract.ts';
 import { isCount, isList, isObject } from '../../history/json.ts';
 import { entries, type Entry } from './input.ts';
-import { isTurnRecord, type ArbiterCommand, type TurnRecord } from './test-and-set.ts';
+import { isArbiterRecord, type ArbiterCommand, type ArbiterRecord } from './test-and-set.ts';
 
 /** A request to the arbiter. `ask` is a request ID, unique for the sender, that the reply echoes. */
 export type ArbiterMessage = ArbiterCommand & { readonly ask: number };
@@ -15,7 +15,7 @@ export type Verdict = {
   readonly ask: number;
   readonly granted: boolean;
   /** The arbiter's current record. */
-  readonly record: TurnRecord;
+  readonly record: ArbiterRecord;
 };
 
 /** Broadcast by a serving primary. `wanted` means that the primary has no backup and accepts any node that offers. */
@@ -88,7 +88,7 @@ export function parseMessage(json: Carried): Message | undefined {
 
 function isValidMessage(json: { readonly [key: string]: Json }): json is Message {
   if (json.type === 'verdict') {
-    return isCount(json.ask) && typeof json.granted === 'boolean' && isTurnRecord(json.record);
+    return isCount(json.ask) && typeof json.granted === 'boolean' && isArbiterRecord(json.record);
   }
   if (!isCount(json.epoch)) return false;
   switch (json.type) {
@@ -107,7 +107,7 @@ function isValidMessage(json: { readonly [key: string]: Json }): json is Message
         typeof json.armed === 'boolean' &&
         isList(json.entries) &&
         json.entries.length <= MAX_ENTRIES &&
-        json.entries.every(entries.is)
+        json.entries.every(entries.isEntry)
       );
     case 'ack':
       return isCount(json.received) && isCount(json.durable);

@@ -18,7 +18,7 @@ import { Output } from './output.ts';
 import type { ArbiterRequest } from './arbiter-request.ts';
 import type { Settings } from './settings.ts';
 import type { Store } from './store.ts';
-import type { TurnRecord } from './test-and-set.ts';
+import type { ArbiterRecord } from './test-and-set.ts';
 
 /** Dependencies shared by the components of a replica. */
 export interface ReplicaDependencies {
@@ -26,7 +26,7 @@ export interface ReplicaDependencies {
   readonly settings: Settings;
   readonly bugs: Bugs;
   readonly store: Store;
-  readonly question: ArbiterRequest;
+  readonly arbiterRequest: ArbiterRequest;
   /** All nodes except this one and the arbiter. */
   readonly replicas: readonly NodeId[];
 }
@@ -106,7 +106,7 @@ export class Primary {
   }
 
   /** Handles the arbiter's reply to the request to arm the flag. */
-  onArmed(granted: boolean, record: TurnRecord): void {
+  onArmed(granted: boolean, record: ArbiterRecord): void {
     if (this.#feed?.stage !== 'asked') return;
     if (granted) {
       this.#feed.stage = 'armed';
@@ -147,7 +147,7 @@ export class Primary {
     output.release();
     if (feed?.stage === 'syncing' && this.#isInSync(feed)) {
       feed.stage = 'asked';
-      this.#dependencies.question.request({ type: 'arm', epoch: this.#epoch, backup: feed.to });
+      this.#dependencies.arbiterRequest.request({ type: 'arm', epoch: this.#epoch, backup: feed.to });
     }
     while (this.#queue.length > 0 && this.#feed?.isLagging !== true) {
       const { request, input } = this.#queue.shift()!;

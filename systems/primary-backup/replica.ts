@@ -55,7 +55,7 @@ export class Replica implements Node {
     const replicas = env.peers.filter((id) => id !== this.#arbiter);
     this.store = new Store(env, settings, bugs);
     const question = new ArbiterRequest(env, this.#arbiter, settings.failureTimeout / 2);
-    this.#dependencies = { env, settings, bugs, store: this.store, question, replicas };
+    this.#dependencies = { env, settings, bugs, store: this.store, arbiterRequest: question, replicas };
     this.#silence = new SilenceDetector(env, () => this.#askToGoLive(this.store.epoch));
     this.#primary = new Primary(this.#dependencies, () => this.#suspend());
     this.#follower = new Follower(env, this.store, bugs);
@@ -92,7 +92,7 @@ export class Replica implements Node {
 
   onTimer(timer: TimerId): void {
     if (this.#primary.onTimer(timer) || this.#silence.onTimer(timer)) return;
-    this.#dependencies.question.onTimer(timer);
+    this.#dependencies.arbiterRequest.onTimer(timer);
   }
 
   onRequest(request: RequestId, body: Json): void {
@@ -211,11 +211,11 @@ export class Replica implements Node {
     }
     env.log('asking the arbiter to serve alone', { epoch });
     env.reached('asked-arbiter');
-    parts.question.request({ type: 'go-live', epoch });
+    parts.arbiterRequest.request({ type: 'go-live', epoch });
   }
 
   #onVerdict(verdict: Verdict): void {
-    const plea = this.#dependencies.question.answered(verdict);
+    const plea = this.#dependencies.arbiterRequest.answered(verdict);
     if (plea === undefined) return;
     const { granted, record } = verdict;
     if (plea.type === 'arm') {
@@ -244,7 +244,7 @@ export class Replica implements Node {
   #becomeSpare(): void {
     if (this.#role === 'primary' || this.#isSuspended) this.#primary.end();
     this.#isSuspended = false;
-    this.#dependencies.question.close();
+    this.#dependencies.arbiterRequest.close();
     this.#follower.leave();
     this.#role = 'spare';
     this.#leader = null;

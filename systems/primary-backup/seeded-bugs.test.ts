@@ -14,25 +14,25 @@ const APPEND_WEIGHTS = { get: 4, append: 6 };
 const SHORT_ATTEMPT_TIMEOUT = { attemptTimeout: 60 };
 
 const plans: { readonly [bug in Bug]: Omit<FuzzOptions, 'seed' | 'bugs'> } = {
-  'no-output-rule': { troubles: { isolatePrimary: 8 } },
-  'no-test-and-set': { nodes: 3, options: SHORT_ATTEMPT_TIMEOUT, troubles: { partPair: 8 } },
-  'loser-keeps-serving': { options: SHORT_ATTEMPT_TIMEOUT, troubles: { partPair: 8, pause: 6 } },
+  'no-output-rule': { faultWeights: { isolatePrimary: 8 } },
+  'no-test-and-set': { nodes: 3, options: SHORT_ATTEMPT_TIMEOUT, faultWeights: { partPair: 8 } },
+  'loser-keeps-serving': { options: SHORT_ATTEMPT_TIMEOUT, faultWeights: { partPair: 8, pause: 6 } },
   'non-atomic-test-and-set': {
     nodes: 3,
     options: SHORT_ATTEMPT_TIMEOUT,
-    troubles: { partPair: 8 },
+    faultWeights: { partPair: 8 },
     arbiterSync: 100,
   },
-  'arbiter-forgets': { nodes: 3, troubles: { partPair: 8, crashArbiter: 6 } },
+  'arbiter-forgets': { nodes: 3, faultWeights: { partPair: 8, crashArbiter: 6 } },
   'nondeterminism-not-logged': { mix: { get: 1, draw: 3 } },
   'replay-out-of-order': { mix: APPEND_WEIGHTS },
   'state-transfer-loses-tail': { options: { transferChunk: 64 }, mix: APPEND_WEIGHTS },
   'rearm-too-early': { options: { transferChunk: 64, maxBatch: 1 }, mix: APPEND_WEIGHTS },
-  'old-primary-resumes': { troubles: { crashPrimary: 8, isolatePrimary: 6 } },
+  'old-primary-resumes': { faultWeights: { crashPrimary: 8, isolatePrimary: 6 } },
   'no-dedup-after-failover': {
     options: SHORT_ATTEMPT_TIMEOUT,
     mix: APPEND_WEIGHTS,
-    troubles: { cutClients: 8, crashPrimary: 6 },
+    faultWeights: { cutClients: 8, crashPrimary: 6 },
   },
 };
 

@@ -12,14 +12,14 @@
 import type { Json, NodeId } from '../contract.ts';
 import { isCount, isObject } from '../../history/json.ts';
 
-export type TurnRecord = {
+export type ArbiterRecord = {
   readonly epoch: number;
   readonly primary: NodeId | null;
   /** The in-sync node that may take over, or null if the flag is not armed. */
   readonly backup: NodeId | null;
 };
 
-export const INITIAL_RECORD: TurnRecord = { epoch: 0, primary: null, backup: null };
+export const INITIAL_RECORD: ArbiterRecord = { epoch: 0, primary: null, backup: null };
 
 export type ArbiterCommand =
   /** Test-and-set: end `epoch` and make the sender the primary of the next, without a backup. */
@@ -28,7 +28,11 @@ export type ArbiterCommand =
   | { readonly type: 'arm'; readonly epoch: number; readonly backup: NodeId };
 
 /** Returns the updated record if the request is granted, or undefined if it is refused. */
-export function tryGrant(record: TurnRecord, from: NodeId, plea: ArbiterCommand): TurnRecord | undefined {
+export function tryGrant(
+  record: ArbiterRecord,
+  from: NodeId,
+  plea: ArbiterCommand,
+): ArbiterRecord | undefined {
   if (plea.epoch !== record.epoch) return undefined;
   switch (plea.type) {
     case 'go-live': {
@@ -42,7 +46,7 @@ export function tryGrant(record: TurnRecord, from: NodeId, plea: ArbiterCommand)
   }
 }
 
-export function isTurnRecord(json: Json | undefined): json is TurnRecord {
+export function isArbiterRecord(json: Json | undefined): json is ArbiterRecord {
   if (!isObject(json) || !isCount(json.epoch)) return false;
   return [json.primary, json.backup].every((node) => node === null || typeof node === 'string');
 }

@@ -5,7 +5,7 @@ import type { ProgramNode, ProgramSystem } from '../program.ts';
 import { system as etcd } from './etcd/index.ts';
 import { system as mongodb } from './mongodb/index.ts';
 import { system as rabbitmq } from './rabbitmq/index.ts';
-import { envOf } from './testing/mock.ts';
+import { envWithPorts } from './testing/mock.ts';
 
 function nodeOf(system: ProgramSystem, version: string | undefined, given: OptionValues = {}): ProgramNode {
   const defaults = Object.entries(system.options).map(([name, option]) => [name, option.default]);
@@ -53,7 +53,7 @@ test.each([
 ])('RabbitMQ %s accepts %j only if it can apply it', async (version, given, expected) => {
   const { options } = nodeOf(rabbitmq, undefined, given);
   const settled = rabbitmq.program.settle!(
-    envOf(1),
+    envWithPorts(1),
     async (_, { argv }) => (argv.join(' ').includes('rabbit_misc version') ? `"${version}"` : '[rabbit@n1]'),
     options,
   );

@@ -64,4 +64,4 @@ export function isCommand(json: Json | undefined): json is Command {
 }
 
 /** Entry validation and sizing, for `Log`. */
-export const raftEntries: EntryKind<Entry> = { is: isEntry, size: entrySize };
+export const raftEntries: EntryKind<Entry> = { isEntry, size: entrySize };

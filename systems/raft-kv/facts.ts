@@ -16,7 +16,7 @@ export type StatusFacts = {
 let lastParsed = { json: undefined as Json | undefined, facts: parseFacts(undefined) };
 
 /** Parses recorded facts, possibly from another version. Missing or malformed fields are ignored. */
-export function factsIn(json: Json | undefined): StatusFacts {
+export function parseFactsCached(json: Json | undefined): StatusFacts {
   if (json !== lastParsed.json) lastParsed = { json, facts: parseFacts(json) };
   return lastParsed.facts;
 }

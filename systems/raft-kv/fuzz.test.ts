@@ -33,7 +33,7 @@ test('the Raft properties hold during membership changes', { tags: ['deep'], tim
   let changes = 0;
   for (const seed of seeds) {
     const options = { members: 3 };
-    const result = fuzz({ seed: `members ${seed}`, nodes: 5, options, troubles: { changeMembers: 12 } });
+    const result = fuzz({ seed: `members ${seed}`, nodes: 5, options, faultWeights: { changeMembers: 12 } });
     expectNoProblem(seed, result);
     changes += result.log.filter((line) => /"(added|removed)"/.test(line)).length;
   }
@@ -46,8 +46,8 @@ function fuzzWithLeases(
   {
     clockBound,
     clockError,
-    troubles = {},
-  }: { readonly clockBound: number } & Pick<FuzzOptions, 'clockError' | 'troubles'>,
+    faultWeights = {},
+  }: { readonly clockBound: number } & Pick<FuzzOptions, 'clockError' | 'faultWeights'>,
 ): FuzzResult {
   return fuzz({
     seed: `lease ${seed}`,
@@ -55,9 +55,9 @@ function fuzzWithLeases(
     clients: 12,
     clockError,
     options: { leaseReads: true, clockBound, electionTimeout: 150, attemptTimeout: 60 },
-    pace: 600,
+    maxFaultIntervalMs: 600,
     mix: { get: 6, put: 2 },
-    troubles,
+    faultWeights,
   });
 }
 
@@ -81,7 +81,7 @@ test('lease reads can be stale when clock drift exceeds the bound', { tags: ['dr
   const tries = Array.from({ length: 200 }, (_, seed) => seed);
   // The violation needs an isolated leader that still trusts its lease after the others have elected a new leader.
   const troubles = { ...NO_FAULTS, isolateLeader: 6, heal: 5 };
-  const off = { clockBound: 0, clockError: 200, troubles };
+  const off = { clockBound: 0, clockError: 200, faultWeights: troubles };
   expect(tries.some((seed) => fuzzWithLeases(seed, off).broken.length > 0)).toBe(true);
 });
 

@@ -25,7 +25,7 @@ export const system: System = {
     new SessionClient(env, {
       nodes: env.nodes,
       isRead: ({ f }) => f === 'get',
-      answering: ['get'],
+      valueReturningFunctions: ['get'],
       attemptTimeout: settingsFrom(config.options).attemptTimeout,
     }),
 };

@@ -15,7 +15,7 @@
 import type { Broken, Invariant, Json, NodeSample } from '../contract.ts';
 import { FirstReports } from '../kit/first-reports.ts';
 import type { PrefixSummary } from './commit-chain.ts';
-import { factsIn } from './facts.ts';
+import { parseFactsCached } from './facts.ts';
 
 class OneLeaderPerTerm implements Invariant {
   readonly name = 'one-leader-a-term';
@@ -23,7 +23,7 @@ class OneLeaderPerTerm implements Invariant {
   readonly #leaders = new Map<number, string>();
 
   observe({ node, status }: NodeSample): Broken | undefined {
-    for (const term of factsIn(status?.facts).led) {
+    for (const term of parseFactsCached(status?.facts).led) {
       const other = this.#leaders.get(term) ?? node;
       this.#leaders.set(term, other);
       if (other === node) continue;
@@ -101,6 +101,6 @@ function describeConflictingNodes(first: string, second: string): string {
 
 /** Returns the committed positions, including the snapshot's: a snapshot contains only committed entries. */
 function committedPrefixesIn(json: Json | undefined): readonly PrefixSummary[] {
-  const { committed, snapshot } = factsIn(json);
+  const { committed, snapshot } = parseFactsCached(json);
   return snapshot === null ? committed : [...committed, snapshot];
 }

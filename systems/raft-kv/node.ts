@@ -19,7 +19,7 @@ import type { Machine, ReplicatedService } from './replicated.ts';
 import type { Settings } from './settings.ts';
 
 /** Number of recent terms as leader that a node reports. */
-const TERMS_LED = 16;
+const MAX_REPORTED_TERMS = 16;
 
 export abstract class RaftNode<M extends Machine = Machine> implements Node {
   /** The node's state. Public so that tests can check the protocol's invariants. */
@@ -71,7 +71,7 @@ export abstract class RaftNode<M extends Machine = Machine> implements Node {
   }
 
   onMessage(from: NodeId, json: Json): void {
-    const message = this.env.peers.includes(from) ? parseMessage(json, this.#entries.is) : undefined;
+    const message = this.env.peers.includes(from) ? parseMessage(json, this.#entries.isEntry) : undefined;
     if (message === undefined) {
       this.env.log('ignored an unknown message', { from });
       return;
@@ -226,7 +226,7 @@ export abstract class RaftNode<M extends Machine = Machine> implements Node {
     env.log('leads', { term, logEnd: log.lastIndex });
     env.reached('leader');
     this.#termsLed.push(term);
-    if (this.#termsLed.length > TERMS_LED) this.#termsLed.shift();
+    if (this.#termsLed.length > MAX_REPORTED_TERMS) this.#termsLed.shift();
     this.#election.stop();
     this.#replication.start();
     // The no-op commits the entries of earlier terms (paper §5.4.2, §8) and announces the new leader.

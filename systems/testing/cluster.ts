@@ -60,11 +60,11 @@ export class Cluster extends SimHost {
       const isBetweenNodes = link.from !== CLIENTS && link.to !== CLIENTS;
       if (!isBetweenNodes) this.network.admit(link, parcel);
       else if (this.isHoldingMessages) this.held.push({ link, parcel });
-      else this.letIn({ link, parcel });
+      else this.admit({ link, parcel });
     };
   }
 
-  letIn(arriving: ArrivingMessage): void {
+  admit(arriving: ArrivingMessage): void {
     this.onArriving?.(arriving);
     this.network.admit(arriving.link, arriving.parcel);
   }

@@ -3,14 +3,14 @@
  * show its full log.
  */
 import { expect } from 'vitest';
-import { draws } from '../../testing/same-draws.ts';
+import { caseCount } from '../../testing/same-draws.ts';
 import type { FuzzResult } from './fuzz.ts';
 
 const selectedSeed = process.env['SEED'];
 
 export function seedsToRun(usually: number): readonly number[] {
   if (selectedSeed !== undefined) return [Number(selectedSeed)];
-  return Array.from({ length: Number(process.env['SEEDS'] ?? draws(usually)) }, (_, seed) => seed);
+  return Array.from({ length: Number(process.env['SEEDS'] ?? caseCount(usually)) }, (_, seed) => seed);
 }
 
 /** Asserts that a fuzz run found no problem. */

@@ -39,14 +39,15 @@ export interface FuzzSettings {
   /** The relative weight of each operation. */
   readonly mix: { readonly [f: string]: number };
   /** The relative weight of each fault. */
-  readonly troubles: object;
-  /** The delay before the first fault, in ms. The delay between faults is random, from `pace / 10` to `pace` ms. */
-  readonly firstTrouble: number;
-  readonly pace: number;
+  readonly faultWeights: object;
+  /** The delay before the first fault. */
+  readonly firstFaultDelayMs: number;
+  /** The delay between faults is random, from a tenth of this to all of it. */
+  readonly maxFaultIntervalMs: number;
   /** The maximum delay between a completion and the client's next operation, in ms. */
-  readonly thinking: number;
+  readonly maxThinkTimeMs: number;
   /** A crashed node restarts after 20 ms plus a random delay of up to this many ms. */
-  readonly down: number;
+  readonly maxDowntimeMs: number;
   /** The time that the system gets to recover after all faults are healed, in ms. */
   readonly recovery: number;
 }
@@ -77,9 +78,9 @@ export class RandomChoices {
 }
 
 export abstract class Fuzz {
-  protected readonly draws: RandomChoices;
+  protected readonly random: RandomChoices;
   protected readonly cluster: Cluster;
-  protected readonly rules: FuzzSettings;
+  protected readonly settings: FuzzSettings;
   /** True once the phase with faults is over. Only the final operations run after that. */
   protected stopped = false;
   readonly #monitor: InvariantMonitor;
@@ -94,9 +95,9 @@ export abstract class Fuzz {
     make: (draws: RandomChoices, hooks: Pick<ClusterOptions, 'onLog' | 'onMark'>) => Cluster,
     watch: (cluster: Cluster) => InvariantMonitor,
   ) {
-    this.rules = rules;
-    this.draws = new RandomChoices(rules.seed);
-    this.cluster = make(this.draws, {
+    this.settings = rules;
+    this.random = new RandomChoices(rules.seed);
+    this.cluster = make(this.random, {
       onLog: (node, event, data) => this.logLine(`${node} ${event} ${JSON.stringify(data)}`),
       onMark: (node, mark) => this.onMark(node, mark),
     });
@@ -104,15 +105,15 @@ export abstract class Fuzz {
   }
 
   run(): FuzzResult {
-    const { cluster, rules } = this;
+    const { cluster, settings } = this;
     cluster.start();
     this.onStarted();
-    for (let worker = 0; worker < rules.clients; worker++) this.#runClient(cluster.client());
-    this.schedule(rules.firstTrouble, () => this.#injectFault());
+    for (let worker = 0; worker < settings.clients; worker++) this.#runClient(cluster.client());
+    this.schedule(settings.firstFaultDelayMs, () => this.#injectFault());
     this.advance(FAULT_PHASE_MS);
     this.stopped = true;
     this.healEverything();
-    this.advance(rules.recovery);
+    this.advance(settings.recovery);
     const live = this.finalRounds();
     this.#monitor.compare?.();
     const broken = KEYS.filter(
@@ -142,10 +143,10 @@ export abstract class Fuzz {
 
   #runClient(client: Client): void {
     if (this.stopped) return;
-    this.#invoke(client, this.#drawInvocation(), 150 + this.draws.next() * 600, (completion) => {
+    this.#invoke(client, this.#drawInvocation(), 150 + this.random.next() * 600, (completion) => {
       // A client is closed after an `info` outcome, so continue with a new client.
       const next = completion.type === 'info' ? this.cluster.client() : client;
-      this.schedule(this.draws.next() * this.rules.thinking, () => this.#runClient(next));
+      this.schedule(this.random.next() * this.settings.maxThinkTimeMs, () => this.#runClient(next));
     });
   }
 
@@ -172,8 +173,8 @@ export abstract class Fuzz {
   }
 
   #drawInvocation(): Invocation {
-    const f = this.draws.weighted(this.rules.mix);
-    const key = this.draws.pick(KEYS);
+    const f = this.random.weighted(this.settings.mix);
+    const key = this.random.pick(KEYS);
     const fresh = `${++this.#valueCount},`;
     switch (f) {
       case 'put':
@@ -195,24 +196,24 @@ export abstract class Fuzz {
       ({ invocation }) => invocation.f === 'put' && invocation.key === key,
     );
     const guesses = written.slice(-2).map(({ invocation }) => String(invocation.value));
-    return guesses.length > 0 ? this.draws.pick(guesses) : 'none';
+    return guesses.length > 0 ? this.random.pick(guesses) : 'none';
   }
 
   #injectFault(): void {
-    const { cluster, draws, rules } = this;
+    const { cluster, random, settings } = this;
     if (cluster.queue.now >= FAULT_PHASE_MS) return;
-    const name = draws.weighted(rules.troubles);
+    const name = random.weighted(settings.faultWeights);
     this.logLine(`trouble: ${name}`);
-    const active = this.inRole(this.activeRole);
+    const active = this.nodeWithRole(this.activeRole);
     if (!this.injectFault(name, active)) this.#injectCommonFault(name, active);
-    this.schedule((0.1 + draws.next() * 0.9) * rules.pace, () => this.#injectFault());
+    this.schedule((0.1 + random.next() * 0.9) * settings.maxFaultIntervalMs, () => this.#injectFault());
   }
 
   #injectCommonFault(name: string, active: NodeId): void {
-    const { cluster, draws } = this;
+    const { cluster, random } = this;
     switch (name) {
       case 'split':
-        this.cutOff(cluster.nodes.filter(() => draws.next() < 0.5));
+        this.cutOff(cluster.nodes.filter(() => random.next() < 0.5));
         break;
       case 'cutLinks':
         this.#cutRandomLinks(0.3, ({ from, to }) => from !== CLIENTS && to !== CLIENTS);
@@ -222,15 +223,15 @@ export abstract class Fuzz {
         this.#cutRandomLinks(0.6, ({ to }) => to === CLIENTS);
         break;
       case 'crashOne':
-        this.crash(draws.pick(cluster.nodes));
+        this.crash(random.pick(cluster.nodes));
         break;
       case 'crashAll':
         for (const id of cluster.nodes) this.crash(id);
         break;
       case 'pause': {
-        const paused = draws.next() < 0.6 ? active : draws.pick(cluster.nodes);
+        const paused = random.next() < 0.6 ? active : random.pick(cluster.nodes);
         this.pause(paused);
-        this.schedule(50 + draws.next() * 600, () => this.resume(paused));
+        this.schedule(50 + random.next() * 600, () => this.resume(paused));
         break;
       }
       case 'heal':
@@ -242,14 +243,14 @@ export abstract class Fuzz {
   }
 
   /** Returns the node with this role and the highest term or epoch, or a random node if no node has the role. */
-  protected inRole(role: string): NodeId {
+  protected nodeWithRole(role: string): NodeId {
     const term = (id: NodeId): number => {
       const status = this.cluster.getNode(id).node?.status();
       return status?.role === role ? status.term : -1;
     };
     return this.cluster.nodes.reduce(
       (latest, id) => (term(id) > term(latest) ? id : latest),
-      this.draws.pick(this.cluster.nodes),
+      this.random.pick(this.cluster.nodes),
     );
   }
 
@@ -263,10 +264,10 @@ export abstract class Fuzz {
    * and delivered late when the link is healed.
    */
   #cutRandomLinks(share: number, among: (link: Link) => boolean): void {
-    const mode = this.draws.pick(['discard', 'stall'] as const);
+    const mode = this.random.pick(['discard', 'stall'] as const);
     const { network } = this.cluster;
     network.cut(
-      network.links.filter((link) => among(link) && this.draws.next() < share),
+      network.links.filter((link) => among(link) && this.random.next() < share),
       mode,
     );
   }
@@ -279,12 +280,12 @@ export abstract class Fuzz {
     if (this.cluster.state(id) === 'paused') this.cluster.getNode(id).resume();
   }
 
-  protected crash(id: NodeId, downFor = 20 + this.draws.next() * this.rules.down): void {
+  protected crash(id: NodeId, downFor = 20 + this.random.next() * this.settings.maxDowntimeMs): void {
     const { cluster } = this;
     if (cluster.getNode(id).node === undefined) return;
     cluster.crashNow(id, (pending, nextAppend) => ({
-      operations: Math.floor(this.draws.next() * (pending + 1)),
-      torn: Math.floor(this.draws.next() * nextAppend),
+      operations: Math.floor(this.random.next() * (pending + 1)),
+      torn: Math.floor(this.random.next() * nextAppend),
     }));
     this.logLine(`${id} crashed`);
     this.schedule(downFor, () => this.#restart(id));

@@ -44,7 +44,7 @@ function isCommand(json: Json | undefined): json is Command {
 const STEP_SIZE = 16;
 
 export const txnEntries: EntryKind<Entry> = {
-  is: (json): json is Entry =>
+  isEntry: (json): json is Entry =>
     isList(json) && json.length === 2 && isCount(json[0]) && (json[1] === null || isCommand(json[1])),
   size: ([, any]) => {
     const command = any as Command | null; // validated by `is`

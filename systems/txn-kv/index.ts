@@ -30,7 +30,7 @@ export const system: System = {
     new SessionClient(env, {
       nodes: env.nodes,
       isRead: ({ value }) => areSteps(value) && readsOnly(value),
-      answering: ['txn'],
+      valueReturningFunctions: ['txn'],
       attemptTimeout: settingsFrom(config.options).attemptTimeout,
     }),
 };

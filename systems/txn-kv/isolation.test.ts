@@ -7,7 +7,7 @@ import { loadCatalogue, type Plan } from '../../harness/plan/index.ts';
 import { resolvePlan } from '../../harness/plan/resolve.ts';
 import { simulate } from '../../harness/runner/run-in-memory.ts';
 import type { TransactionsDetails } from '../../checkers/transactions/transactions.ts';
-import { draws } from '../../testing/same-draws.ts';
+import { caseCount } from '../../testing/same-draws.ts';
 import { bugs } from './bugs.ts';
 
 const catalogue = await loadCatalogue();
@@ -30,7 +30,7 @@ test.each(['txn-kv', 'txn-kv-snapshot-isolation', 'txn-kv-read-committed', 'txn-
   'the plan %s satisfies its isolation level',
   { tags: ['drawn'] },
   async (path) => {
-    for (let seed = 1; seed <= draws(3); seed++) {
+    for (let seed = 1; seed <= caseCount(3); seed++) {
       const { verdict, checks } = await simulate(planOf(path, `seed=${seed}`, ...SHORT_RUN_OVERRIDES));
       expect(verdict, JSON.stringify(checks)).toBe('valid');
     }

@@ -94,7 +94,7 @@ export class TxnNode extends RaftNode<TxnMachine> {
     const { id, transaction, term, previousSteps } = running;
     if (this.member.term !== term || this.member.role !== 'leader') {
       const isMoved = this.#bugs.has('snapshot-renewed-at-failover') && readsOnly(running.request.steps);
-      if (isMoved) transaction.moveTo(this.member.applied);
+      if (isMoved) transaction.switchSnapshot(this.member.applied);
       else if (!this.#isForAnyNode(running.request)) {
         this.#markingEnv.reached('ended-by-failover');
         this.env.reply(id, { refused: 'not-leader', leader: this.member.leader });
@@ -140,7 +140,7 @@ export class TxnNode extends RaftNode<TxnMachine> {
   #uncommittedWrite(key: string): Json | undefined {
     if (!this.#bugs.has('dirty-reads')) return undefined;
     for (const { transaction } of this.#runningTransactions.values()) {
-      const value = transaction.writtenTo(key);
+      const value = transaction.ownWriteOf(key);
       if (value !== undefined) return value;
     }
     return undefined;

@@ -64,12 +64,12 @@ export class Transaction {
   }
 
   /** Returns this transaction's uncommitted value for `key`, if any. */
-  writtenTo(key: string): Json | undefined {
+  ownWriteOf(key: string): Json | undefined {
     return this.#ownWrites.get(key);
   }
 
   /** Switches to a different snapshot. Used only by a seeded bug. */
-  moveTo(snapshot: number): void {
+  switchSnapshot(snapshot: number): void {
     this.#snapshot = snapshot;
   }
 

@@ -9,8 +9,13 @@ import { recordLog } from './record-log-model.ts';
 import { snapshotModel } from './snapshot-model.ts';
 import { judge } from '../../checkers/testing/judge.ts';
 import { ops } from '../../checkers/testing/ops.ts';
-import { drawnCalls, simulate, formatHistory } from '../../checkers/testing/simulate.ts';
-import { hasOrder, inRealTime, operationsOf, type StepFunction } from '../../checkers/testing/some-order.ts';
+import { arbitraryCalls, simulate, formatHistory } from '../../checkers/testing/simulate.ts';
+import {
+  hasOrder,
+  precedesInRealTime,
+  operationsOf,
+  type StepFunction,
+} from '../../checkers/testing/some-order.ts';
 
 /** Returns each possible result of an operation, with the next state. The first is that of a correct object. */
 type ReferenceStep<S> = (state: S, f: string, value: Json) => readonly (readonly [answer: Json, after: S])[];
@@ -80,8 +85,8 @@ interface ModelUnderTest<S> {
   readonly functions: { readonly [f: string]: fc.Arbitrary<Json | undefined> };
   readonly reads: readonly string[];
   /** The functions whose results only repeat the argument, or depend on state that the model does not track. */
-  readonly silent: readonly string[];
-  readonly wrong: fc.Arbitrary<Json>;
+  readonly uncheckedFunctions: readonly string[];
+  readonly wrongResults: fc.Arbitrary<Json>;
 }
 
 const path = fc.constantFrom('/a', '/b');
@@ -102,10 +107,10 @@ async function verdictOf(model: Model, history: readonly Op[]): Promise<string> 
 
 function describeModel<S>(
   name: string,
-  { model, init, options, functions, reads, silent, wrong }: ModelUnderTest<S>,
+  { model, init, options, functions, reads, uncheckedFunctions, wrongResults }: ModelUnderTest<S>,
 ): void {
   describe(name, () => {
-    const histories = drawnCalls(functions, 7).map(({ calls, schedule }) =>
+    const histories = arbitraryCalls(functions, 7).map(({ calls, schedule }) =>
       simulate<S>(
         init,
         (state, f, value) => {
@@ -118,7 +123,7 @@ function describeModel<S>(
     );
     const step: StepFunction<S> = (state, { f, value = null }, output) => {
       const all = options(state, f, value);
-      if (output === undefined || silent.includes(f)) return all[0]![1];
+      if (output === undefined || uncheckedFunctions.includes(f)) return all[0]![1];
       const told = JSON.stringify(withoutOffsets(output.value ?? null));
       const fitting = all.find(([answer]) => JSON.stringify(withoutOffsets(answer)) === told);
       return fitting ? fitting[1] : ILLEGAL;
@@ -136,12 +141,12 @@ function describeModel<S>(
     test('with arbitrary results, a history is linearizable exactly when brute force finds an order', async () => {
       const counts = { valid: 0, invalid: 0 };
       await fc.assert(
-        fc.asyncProperty(histories, wrong, fc.nat(13), async (history, answer, at) => {
+        fc.asyncProperty(histories, wrongResults, fc.nat(13), async (history, answer, at) => {
           const mutated = history.map((op): Op => {
-            const isMutable = op.type === 'ok' && !silent.includes(op.f);
+            const isMutable = op.type === 'ok' && !uncheckedFunctions.includes(op.f);
             return op.index === at && isMutable ? { ...op, value: answer } : op;
           });
-          const expected = hasOrder(init, step, operationsOf(mutated, reads), inRealTime)
+          const expected = hasOrder(init, step, operationsOf(mutated, reads), precedesInRealTime)
             ? 'valid'
             : 'invalid';
           const verdict = await verdictOf(model(), mutated);
@@ -174,8 +179,17 @@ describeModel<NamespaceState>('namespace', {
     list: noArgument,
   },
   reads: ['stat', 'list'],
-  silent: [],
-  wrong: fc.constantFrom<Json>('done', 'exists', 'no-such-file', true, false, [], ['/a'], ['/a', '/b']),
+  uncheckedFunctions: [],
+  wrongResults: fc.constantFrom<Json>(
+    'done',
+    'exists',
+    'no-such-file',
+    true,
+    false,
+    [],
+    ['/a'],
+    ['/a', '/b'],
+  ),
 });
 
 describeModel<SnapshotState>('snapshots', {
@@ -189,8 +203,8 @@ describeModel<SnapshotState>('snapshots', {
     'read-snapshot': fc.constantFrom(1, 2),
   },
   reads: ['read', 'read-snapshot'],
-  silent: ['write'],
-  wrong: fc.constantFrom<Json>('done', 'exists', 'no-such-file', 'x', 'y', null),
+  uncheckedFunctions: ['write'],
+  wrongResults: fc.constantFrom<Json>('done', 'exists', 'no-such-file', 'x', 'y', null),
 });
 
 describeModel<RecordLogState>('record-log', {
@@ -199,8 +213,8 @@ describeModel<RecordLogState>('record-log', {
   options: recordLogStep,
   functions: { append: fc.constantFrom('x', 'y', 'z'), records: noArgument },
   reads: ['records'],
-  silent: ['append'],
-  wrong: fc.constantFrom<Json>(
+  uncheckedFunctions: ['append'],
+  wrongResults: fc.constantFrom<Json>(
     [],
     [[0, 'x']],
     [[7, 'y']],

@@ -9,7 +9,7 @@ import { extendObject } from '../../history/extend-object.ts';
 import { isList } from '../../history/json.ts';
 import { recordLog } from './record-log-model.ts';
 import type { Completion, Invocation, Json } from '../../systems/contract.ts';
-import { repeatToLength, tokenOf } from './gfs-bytes.ts';
+import { repeatToLength, decodeToken } from './gfs-bytes.ts';
 import { KeyedGenerator, type Vocabulary } from '../keyed.ts';
 import type { Workload } from '../types.ts';
 
@@ -59,7 +59,7 @@ function fromClient({ f, key = '' }: Invocation, completion: Completion): Comple
 function recordOf(key: string, record: Json): Json {
   if (!isList(record) || record.length !== 2) return [-1, { torn: record }];
   const [offset, data] = record;
-  return [offset!, tokenOf(key, data!, lengthOf)];
+  return [offset!, decodeToken(key, data!, lengthOf)];
 }
 
 function lengthOf(token: string): number {

@@ -17,7 +17,7 @@ export function repeatToLength(key: string, token: string, length: number): stri
  * Decodes the token from the output of `repeatToLength`, or returns `{ torn }`. The `length` callback returns the expected
  * length for a token, because records vary in length.
  */
-export function tokenOf(key: string, bytes: Json, length: (token: string) => number): Json {
+export function decodeToken(key: string, bytes: Json, length: (token: string) => number): Json {
   if (typeof bytes !== 'string') return { torn: bytes };
   const token = /^[^=]*=(\d+);/.exec(bytes)?.[1];
   return token !== undefined && repeatToLength(key, token, length(token)) === bytes ? token : { torn: bytes };

@@ -9,7 +9,7 @@
 import { extendObject } from '../../history/extend-object.ts';
 import { register } from 'porcupine-ts';
 import type { Completion, Invocation, Json } from '../../systems/contract.ts';
-import { repeatToLength, isEmpty, tokenOf } from './gfs-bytes.ts';
+import { repeatToLength, isEmpty, decodeToken } from './gfs-bytes.ts';
 import { KeyedGenerator, type Vocabulary } from '../keyed.ts';
 import type { Generator, Random, Workload, WorkloadOptions } from '../types.ts';
 
@@ -92,7 +92,9 @@ function fromClient({ f, key = '', value }: Invocation, completion: Completion):
   const region = bytes.slice(before, before + REGION_BYTES);
   // A hole or a read past the end of the file means the region is unwritten. Files end on a region boundary.
   const isUnwritten = isEmpty(region) && (region.length === REGION_BYTES || region.length === 0);
-  return extendObject(completion, { value: isUnwritten ? null : tokenOf(key, region, () => REGION_BYTES) });
+  return extendObject(completion, {
+    value: isUnwritten ? null : decodeToken(key, region, () => REGION_BYTES),
+  });
 }
 
 /** Removes the completion's value, which matters only for reads. */

@@ -7,7 +7,7 @@ import { extendObject } from '../../history/extend-object.ts';
 import { DONE, EXISTS, NO_SUCH_FILE } from './namespace-model.ts';
 import { snapshotModel } from './snapshot-model.ts';
 import type { Completion, Invocation, Json } from '../../systems/contract.ts';
-import { repeatToLength, isEmpty, tokenOf } from './gfs-bytes.ts';
+import { repeatToLength, isEmpty, decodeToken } from './gfs-bytes.ts';
 import type { Generator, Random, Workload, WorkloadOptions } from '../types.ts';
 import { Weights } from '../weights.ts';
 
@@ -106,5 +106,5 @@ function fromClient({ f, key = '' }: Invocation, completion: Completion): Comple
 function contentOf(key: string, answer: Json): Json {
   return answer === '' || (typeof answer === 'string' && isEmpty(answer))
     ? null
-    : tokenOf(key, answer, () => WRITE_BYTES);
+    : decodeToken(key, answer, () => WRITE_BYTES);
 }

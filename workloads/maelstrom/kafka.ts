@@ -2,7 +2,7 @@
  * Maelstrom's `kafka` workload: one log per key. Clients send messages, poll, commit their positions and resume from
  * the committed offsets. A key is replaced by a new one after `writesPerKey` sends, so logs stay short.
  */
-import { identity } from '../../checkers/identity.ts';
+import { identityKey } from '../../checkers/identity.ts';
 import { isList, isObject, listAt } from '../../history/json.ts';
 import type { Completion, Invocation, Json } from '../../systems/contract.ts';
 import { keyName } from '../objects.ts';
@@ -87,8 +87,8 @@ class LogGenerator implements Generator {
 
   isSettled({ value: keys }: Invocation, { value }: Completion): boolean {
     return (keys as readonly string[]).every((key) => {
-      const polled = new Set(listAt(value, key).map((pair) => identity((pair as readonly Json[])[0]!)));
-      return (this.#offsets.get(key) ?? []).every((offset) => polled.has(identity(offset)));
+      const polled = new Set(listAt(value, key).map((pair) => identityKey((pair as readonly Json[])[0]!)));
+      return (this.#offsets.get(key) ?? []).every((offset) => polled.has(identityKey(offset)));
     });
   }
 

@@ -3,7 +3,7 @@
  * and reads on its own node. Every acknowledged element must eventually reach every node.
  */
 import { isList } from '../../history/json.ts';
-import { identity } from '../../checkers/identity.ts';
+import { identityKey } from '../../checkers/identity.ts';
 import type { Completion, Invocation, Json } from '../../systems/contract.ts';
 import type { Generator, Random, Workload, WorkloadOptions } from '../types.ts';
 import { Weights } from '../weights.ts';
@@ -62,7 +62,7 @@ class ReplicatedSetGenerator implements Generator {
 
   isSettled(_: Invocation, { value }: Completion): boolean {
     if (!isList(value)) return true;
-    const there = new Set(value.map(identity));
-    return this.#acknowledgedElements.every((element) => there.has(identity(element)));
+    const there = new Set(value.map(identityKey));
+    return this.#acknowledgedElements.every((element) => there.has(identityKey(element)));
   }
 }

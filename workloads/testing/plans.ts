@@ -12,7 +12,7 @@ export interface PlanOptions {
   readonly seed: number;
   readonly bug?: string;
   /** Additional YAML lines for the plan. */
-  readonly more?: string;
+  readonly extraYaml?: string;
 }
 
 export async function catalogueOf(path: string): Promise<TestCatalogue> {
@@ -24,7 +24,7 @@ export async function catalogueOf(path: string): Promise<TestCatalogue> {
 export function planOf(
   { path, catalogue }: TestCatalogue,
   object: string,
-  { seed, bug, more = '' }: PlanOptions,
+  { seed, bug, extraYaml = '' }: PlanOptions,
 ): Plan {
   const bugs = bug === undefined ? '' : bug;
   const text = `
@@ -33,7 +33,7 @@ host: sim
 workload: { name: ${object}, clients: 6, rate: 200/s }
 time: 6s
 seed: ${seed}
-${more}
+${extraYaml}
 `;
   const resolved = resolvePlan(text, 'p.yaml', {}, catalogue);
   if ('problems' in resolved) throw new Error(formatProblems(resolved.problems));

@@ -6,7 +6,7 @@ import { Leaderships } from './leaderships.ts';
 import {
   citeObservation,
   violationFrom,
-  sourceOf,
+  describeSource,
   type CitedObservation,
   type Observation,
   type GroupRule,
@@ -26,7 +26,7 @@ class OneLeaderPerTerm implements GroupRule {
   }
 
   observe(observation: Observation): Broken | undefined {
-    const term = this.#leaderships.termLed(observation);
+    const term = this.#leaderships.observeLeaderTerm(observation);
     if (term === undefined) return undefined;
     this.#hasLeader = true;
     const claim = citeObservation(observation, { role: observation.status.role, term });
@@ -59,8 +59,8 @@ class NeverDecreasesUntilRestart implements GroupRule {
     const value = status[field];
     if (value === undefined || value < 0 || (field === 'term' && PRE_VOTE.test(status.role)))
       return undefined;
-    const last = this.#lastByNode.get(sourceOf(observation));
-    this.#lastByNode.set(sourceOf(observation), observation);
+    const last = this.#lastByNode.get(describeSource(observation));
+    this.#lastByNode.set(describeSource(observation), observation);
     if (last?.incarnation !== incarnation || last.status[field]! <= value) return undefined;
     const shown = (one: Observation): CitedObservation =>
       citeObservation(one, { role: one.status.role, term: one.status.term, [field]: one.status[field] });
@@ -92,11 +92,11 @@ class TermNeverDecreases extends NeverDecreasesUntilRestart {
   }
 
   #olderLeadership(observation: Observation): Broken | undefined {
-    const term = this.#leaderships.termLed(observation);
+    const term = this.#leaderships.observeLeaderTerm(observation);
     if (term === undefined) return undefined;
     const claim = citeObservation(observation, { role: observation.status.role, term });
-    const last = this.#leaderClaims.get(sourceOf(observation));
-    this.#leaderClaims.set(sourceOf(observation), { term, claim });
+    const last = this.#leaderClaims.get(describeSource(observation));
+    this.#leaderClaims.set(describeSource(observation), { term, claim });
     // A single node needs no votes, so it may lead before it has synced the term.
     if (last === undefined || last.term <= term || this.#nodes.size === 1) return undefined;
     return violationFrom(`${claim.node} led term ${last.term}, and later term ${term}`, last.claim, claim);

@@ -6,8 +6,8 @@ import { FirstReports } from '../../../systems/kit/first-reports.ts';
 import {
   citeObservation,
   violationFrom,
-  numberOf,
-  sourceOf,
+  parseNumber,
+  describeSource,
   type CitedObservation,
   type Observation,
   type GroupRule,
@@ -97,10 +97,12 @@ abstract class FieldRule implements GroupRule {
 }
 
 /** Returns the numbers in a value by their paths, such as `.n2` in a mapping of peers to indexes. */
-function numbersIn(value: Json, path = ''): readonly (readonly [string, number])[] {
+function numbersByPath(value: Json, path = ''): readonly (readonly [string, number])[] {
   if (typeof value === 'object' && value !== null)
-    return Object.entries(value).flatMap(([name, member]) => numbersIn(member as Json, `${path}.${name}`));
-  const number = numberOf(value);
+    return Object.entries(value).flatMap(([name, member]) =>
+      numbersByPath(member as Json, `${path}.${name}`),
+    );
+  const number = parseNumber(value);
   return number === undefined ? [] : [[path, number]];
 }
 
@@ -119,7 +121,7 @@ export class NeverDecreases extends FieldRule {
   }
 
   protected override accepts(value: Json): boolean {
-    return numbersIn(value).length > 0;
+    return numbersByPath(value).length > 0;
   }
 
   protected override expectedFields(): string {
@@ -132,8 +134,8 @@ export class NeverDecreases extends FieldRule {
     claim: CitedObservation,
     observation: Observation,
   ): Broken | undefined {
-    for (const [path, number] of numbersIn(value)) {
-      const key = `${sourceOf(observation)}${within} ${path}`;
+    for (const [path, number] of numbersByPath(value)) {
+      const key = `${describeSource(observation)}${within} ${path}`;
       const last = this.#lastValues.get(key);
       this.#lastValues.set(key, { number, claim });
       if (last === undefined || last.number <= number) continue;

@@ -2,7 +2,13 @@
 import { isObject } from '../../../history/json.ts';
 import type { Json } from '../../../history/op.ts';
 import type { Broken } from '../../../systems/contract.ts';
-import { citeObservation, violationFrom, sourceOf, type Observation, type GroupRule } from './observation.ts';
+import {
+  citeObservation,
+  violationFrom,
+  describeSource,
+  type Observation,
+  type GroupRule,
+} from './observation.ts';
 
 type StatusFields = { readonly [name: string]: Json };
 
@@ -25,8 +31,8 @@ export class FunctionRule implements GroupRule {
 
   observe(observation: Observation): Broken | undefined {
     const { node, incarnation } = observation;
-    const last = this.#lastByNode.get(sourceOf(observation));
-    this.#lastByNode.set(sourceOf(observation), observation);
+    const last = this.#lastByNode.get(describeSource(observation));
+    this.#lastByNode.set(describeSource(observation), observation);
     const previous = last?.incarnation === incarnation ? last : undefined;
     const what = this.#check(fieldsOf(observation), previous && fieldsOf(previous), node);
     if (what === undefined || what === null) return undefined;

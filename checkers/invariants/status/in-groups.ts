@@ -11,7 +11,7 @@ export interface GroupedRule {
   readonly isDefault: boolean;
 }
 
-export class InGroups implements Invariant {
+export class PerGroupInvariant implements Invariant {
   readonly name: string;
   readonly about: string;
   readonly isDefault: boolean;

@@ -25,7 +25,7 @@ export class Leaderships {
   }
 
   /** Takes each observation in order. Returns the term if the node is now known to have led it. */
-  termLed(observation: Observation): number | undefined {
+  observeLeaderTerm(observation: Observation): number | undefined {
     const { node, status, incarnation, isPrinted } = observation;
     const { term, role } = status;
     if (term === undefined || term < 0 || !Number.isSafeInteger(term)) return undefined;

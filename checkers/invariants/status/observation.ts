@@ -35,7 +35,7 @@ export function isObservation(sample: NodeSample): sample is Observation {
 }
 
 /** Names the node's responses, or its printed lines. */
-export function sourceOf({ node, isPrinted }: Observation): string {
+export function describeSource({ node, isPrinted }: Observation): string {
   return `${node} ${isPrinted === true}`;
 }
 
@@ -59,7 +59,7 @@ export function violationFrom(what: string, ...observations: readonly CitedObser
 }
 
 /** Some programs report numbers as strings. */
-export function numberOf(json: Json | undefined): number | undefined {
+export function parseNumber(json: Json | undefined): number | undefined {
   const number = typeof json === 'string' && json.trim() !== '' ? Number(json) : json;
   return typeof number === 'number' && Number.isFinite(number) ? number : undefined;
 }

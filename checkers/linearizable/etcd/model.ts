@@ -14,7 +14,7 @@ import { describeExchange } from './describe.ts';
 import {
   nextSnapshot,
   EMPTY_SNAPSHOT,
-  rangeIn,
+  readRange,
   sameSnapshots,
   snapshotAt,
   withEntry,
@@ -75,7 +75,7 @@ function applyRequest(
       if (response.revision !== snapshot.revision) return ILLEGAL;
       if (revision > snapshot.revision || revision < compacted)
         return response.refused === (revision < compacted ? 'compacted' : 'future') ? state : ILLEGAL;
-      return answering(state, [rangeIn(snapshotAt(snapshot, revision).entries, request.value)]);
+      return answering(state, [readRange(snapshotAt(snapshot, revision).entries, request.value)]);
     }
     case 'etcd.txn': {
       const { revisions } = request.value;
@@ -116,7 +116,7 @@ function applyTransaction(state: State, request: EtcdTransaction) {
       : condition.revision !== (entryOf(condition.key)?.revision ?? 0),
   );
   const results = request[failed ? 'else' : 'then'].map((one): EtcdResult => {
-    if ('get' in one) return rangeIn(entries, one.get);
+    if ('get' in one) return readRange(entries, one.get);
     if ('delete' in one) {
       if (entryOf(one.delete) === undefined) return NO_RESULT;
       entries = entries.filter(({ key }) => key !== one.delete);

@@ -51,7 +51,7 @@ export function withEntry(entries: readonly StoredEntry[], entry: StoredEntry): 
   return entries.toSpliced(at, entries[at]?.key === entry.key ? 1 : 0, entry);
 }
 
-export function rangeIn(entries: readonly StoredEntry[], range: EtcdRange): EtcdResult {
+export function readRange(entries: readonly StoredEntry[], range: EtcdRange): EtcdResult {
   const { key: start, end, limit, keysOnly } = range;
   const all = entries.filter(({ key }) =>
     end === undefined ? key === start : key >= start && (end === '\0' || key < end),

@@ -4,7 +4,7 @@ import { expect, test } from 'vitest';
 import { simulate, type TrafficSettings } from '../../../bench/check/simulate.ts';
 import { withStaleRead } from '../../../bench/check/stale-read.ts';
 import type { Op } from '../../../history/op.ts';
-import { draws } from '../../../testing/same-draws.ts';
+import { caseCount } from '../../../testing/same-draws.ts';
 import { judge } from '../../testing/judge.ts';
 import { ops } from '../../testing/ops.ts';
 import { Linearizable, type LinearizableDetails } from '../linearizable.ts';
@@ -149,6 +149,6 @@ test(
         verdicts(whole.details as unknown as LinearizableDetails),
       );
     });
-    await fc.assert(agrees, { numRuns: draws(600) });
+    await fc.assert(agrees, { numRuns: caseCount(600) });
   },
 );

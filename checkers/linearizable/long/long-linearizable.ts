@@ -8,7 +8,7 @@ import type { Model, UnknownReason } from 'porcupine-ts';
 import type { Op } from '../../../history/op.ts';
 import { MalformedHistoryError } from '../../pairing.ts';
 import type { Checker, CheckResult } from '../../types.ts';
-import { keyDetails, resultOf, withoutVerdict, type KeyDetails } from '../details.ts';
+import { keyDetails, buildCheckResult, withoutVerdict, type KeyDetails } from '../details.ts';
 import type { LinearizableOptions } from '../linearizable.ts';
 import {
   checkOnline,
@@ -74,7 +74,7 @@ export class LongLinearizable implements Checker {
     const keys = this.#segments.finish();
     if (keys.length === 0) return withoutVerdict('no operation to check');
     const rechecked = await this.#recheckKeys(keys.filter(({ failure }) => failure !== undefined));
-    return resultOf(this.#model, {
+    return buildCheckResult(this.#model, {
       operations: keys.reduce((sum, { operations }) => sum + operations, 0),
       keys: keys.map((key) => rechecked.get(key.label) ?? this.#keyDetails(key, key.reason, key.explained)),
       elapsed: performance.now() - this.#startTime,

@@ -31,7 +31,7 @@ export interface KeyProgress {
   reason: UnknownReason | undefined;
 }
 
-interface Key extends KeyProgress {
+interface KeyState extends KeyProgress {
   readonly tail: Tail;
   hasChanged: boolean;
 }
@@ -47,10 +47,10 @@ export class Segments {
   readonly #options: SegmentOptions;
   readonly #reader: OperationReader;
   readonly #pairing = new Pairing();
-  readonly #keys = new Map<string, Key>();
+  readonly #keys = new Map<string, KeyState>();
   /** Indices of pending invocations that an already discarded linearization prefix assumes to have taken effect. */
   readonly #consumedIndices = new Set<number>();
-  #changedKeys: Key[] = [];
+  #changedKeys: KeyState[] = [];
   #addedCount = 0;
 
   constructor(model: Model, options: SegmentOptions) {
@@ -104,7 +104,7 @@ export class Segments {
     return { id: 0, process: invocation.process, input, output, call: invocation.index, return: end };
   }
 
-  #keyOf({ key: label = '' }: Op): Key {
+  #keyOf({ key: label = '' }: Op): KeyState {
     let key = this.#keys.get(label);
     if (key !== undefined) return key;
     key = {
@@ -138,7 +138,7 @@ export class Segments {
     this.#addedCount = 0;
   }
 
-  #checkNextSegment(key: Key, open: readonly Op[], now: number): void {
+  #checkNextSegment(key: KeyState, open: readonly Op[], now: number): void {
     const { size, timeLeft, nullReads: _, ...options } = this.#options;
     const share = Math.floor(size / this.#keys.size);
     // The factor 2 converts operations to op indices: each operation has an invocation and a completion.

@@ -9,13 +9,13 @@ import { checkOperations } from './check.ts';
 import type { Verdict } from './model.ts';
 import { kv } from './models/kv.ts';
 import { online } from './online/online.ts';
-import { draws } from './testing/draws.ts';
+import { caseCount } from './testing/draws.ts';
 import { mutate, MUTATION_NAMES } from './testing/mutate.ts';
 import { eventsOf } from './testing/events.ts';
 import { Random } from './testing/random.ts';
 import { simulate, type KvOperation, type SimulationSettings } from './testing/simulate.ts';
 
-const SEEDS = 2 * draws(80);
+const SEEDS = 2 * caseCount(80);
 const OPERATION_MIXES = [
   { get: 5, put: 3, cas: 2, append: 0, delete: 0 },
   { get: 4, put: 2, cas: 3, append: 0, delete: 1 },

@@ -8,7 +8,9 @@ import type { Columns } from './rows.ts';
 import type { History, Undecided } from './zones/history.ts';
 
 export type AlgorithmResult =
-  /** `witness`: ids in linearization order. `course`: the same order by position, which is faster to verify. */
+  /**
+   * `witness`: ids in linearization order. `rowLinearization`: the same order by position, which is faster to verify.
+   */
   | {
       readonly kind: 'valid';
       readonly witness: readonly number[];
@@ -25,12 +27,12 @@ export type AlgorithmResult =
  */
 export class LazyLinearization {
   readonly kind = 'valid';
-  readonly course: RowLinearization | undefined;
+  readonly rowLinearization: RowLinearization | undefined;
   readonly #ids: () => readonly number[];
 
   constructor(ids: () => readonly number[], course: RowLinearization | undefined) {
     this.#ids = ids;
-    this.course = course;
+    this.rowLinearization = course;
   }
 
   get witness(): readonly number[] {
@@ -60,7 +62,7 @@ export interface Progress {
    * True if the prefix is known to become non-linearizable with the next completion. Otherwise that completion was not
    * examined.
    */
-  readonly isMost?: boolean;
+  readonly isMaximal?: boolean;
   /** Ids of a few operations that prove that the next completion cannot be linearized, if such a proof is known. */
   readonly suspects?: readonly number[];
   /** Operation ids, in linearization order, of the history prefix that is known to be linearizable. */

@@ -54,7 +54,7 @@ export function checkPartition<S, I, O>(
         return result(whyInvalid(model, part.operations, decision, answer.suspects ?? [], options, budget));
       }
       case 'undecided': {
-        const reason = reasonOf('inapplicable', answer.why, model, part, NO_PROGRESS);
+        const reason = buildUnknownReason('inapplicable', answer.why, model, part, NO_PROGRESS);
         return result({ verdict: 'unknown', reason });
       }
     }
@@ -62,7 +62,7 @@ export function checkPartition<S, I, O>(
     if (error instanceof OutOfBudget) {
       budget.disableLimits();
       const progress = decision.progress();
-      const reason = reasonOf(error.kind, error.message, model, part, progress);
+      const reason = buildUnknownReason(error.kind, error.message, model, part, progress);
       return result({ verdict: 'unknown', reason, longest: progress.longest });
     }
     const message = error instanceof Error ? (error.stack ?? error.message) : String(error);
@@ -96,7 +96,7 @@ function internalErrorResult<S, I, O>(
   part: LazyPartition<I, O>,
   message: string,
 ): Pick<CheckedPartition, 'verdict' | 'reason'> {
-  return { verdict: 'unknown', reason: reasonOf('internal', message, model, part, NO_PROGRESS) };
+  return { verdict: 'unknown', reason: buildUnknownReason('internal', message, model, part, NO_PROGRESS) };
 }
 
 function invalidWitnessMessage(wrong: string): string {
@@ -131,7 +131,7 @@ function whyInvalid<S, I, O>(
   }
 }
 
-function reasonOf<S, I, O>(
+function buildUnknownReason<S, I, O>(
   kind: UnknownReason['kind'],
   message: string,
   model: Model<S, I, O>,

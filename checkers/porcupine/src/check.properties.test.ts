@@ -19,9 +19,9 @@ import { Random } from './testing/random.ts';
 import { simulate, type KvOperation } from './testing/simulate.ts';
 import { verifyWitness } from './verify.ts';
 import { withUnknownOutcome } from './prefix.ts';
-import { draws } from './testing/draws.ts';
+import { caseCount } from './testing/draws.ts';
 
-const RUNS = draws(20_000, 400);
+const RUNS = caseCount(20_000, 400);
 
 /** Generates histories with heavily overlapping intervals and equal times. A third of the outcomes are unknown. */
 function histories<I, O>(step: fc.Arbitrary<readonly [I, O | undefined]>): fc.Arbitrary<Operation<I, O>[]> {

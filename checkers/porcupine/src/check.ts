@@ -115,10 +115,10 @@ function checkWithScratch<S, I, O>(
   replay?: Replay<S, I, O>,
 ): CheckedHistory {
   const progress = new ProgressReporter(options, partitions.length);
-  const budget = new Budget(options, undefined, undefined, progress.at);
+  const budget = new Budget(options, undefined, undefined, progress.reportIfDue);
   const { annotations = [] } = options;
   validateAnnotations(annotations);
-  const isAsked = choose(options.algorithm).some((choice) => choice.reads);
+  const isAsked = choose(options.algorithm).some((choice) => choice.usesRows);
   const rows = read(isAsked, budget);
   const late = new Scratch(0);
   const rowsOfPart = (i: number): Rows<S, I, O> | undefined => {

@@ -16,7 +16,7 @@ export interface AlgorithmChoice extends ChosenAlgorithm {
    * True if the algorithm uses the numeric operation tables (`rows.ts`), which are then built for all partitions in one
    * pass.
    */
-  readonly reads?: boolean;
+  readonly usesRows?: boolean;
 }
 
 interface Row extends AlgorithmChoice {
@@ -26,7 +26,7 @@ interface Row extends AlgorithmChoice {
 
 /** Specialized algorithms, which report when they cannot decide a history, come before `jit`. */
 const ALGORITHMS: readonly Row[] = [
-  { name: 'zones', make: zones, auto: true, reads: true, why: 'all written values are distinct' },
+  { name: 'zones', make: zones, auto: true, usesRows: true, why: 'all written values are distinct' },
   { name: 'distinct', make: distinct, auto: true, why: 'all elements are distinct' },
   { name: 'jit', make: jit, auto: true, why: 'applies to every history' },
   { name: 'general', make: general, auto: false, why: 'applies to every history' },

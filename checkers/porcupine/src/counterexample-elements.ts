@@ -11,7 +11,7 @@ import type { Collection, ElementKey, Operation } from './model.ts';
 export interface HelperOperations<I, O> {
   readonly operations: readonly Operation<I, O>[];
   /** Ids of operations outside the candidate counterexample that can safely be assumed to have taken effect. */
-  readonly given: ReadonlySet<number>;
+  readonly assumedIds: ReadonlySet<number>;
 }
 
 /** Returns undefined if any operation cannot be described as a collection event. */
@@ -43,5 +43,5 @@ export function helperOperationsFor<I, O>(
     if (seen === wholes) given.add(id);
     return seen > 0;
   });
-  return { operations: some, given };
+  return { operations: some, assumedIds: given };
 }

@@ -119,7 +119,7 @@ class MinimalSearch<S, I, O> {
       const { collection } = this.#model;
       const helpful = collection && helperOperationsFor(collection, operations, kept);
       if (helpful)
-        return fewestExplainingOperations(this.#model, helpful.operations, kept, budget, helpful.given);
+        return fewestExplainingOperations(this.#model, helpful.operations, kept, budget, helpful.assumedIds);
       const { rejects, changes } = rejectedOperationsAmong(this.#model, operations, kept);
       const explainedBy = (some: readonly Operation<I, O>[]): readonly Operation<I, O>[] | undefined =>
         fewestExplainingOperations(

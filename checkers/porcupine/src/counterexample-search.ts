@@ -22,7 +22,7 @@ interface UsedOperation<I, O> {
 interface Configuration<I, O> {
   readonly state: number;
   /** Positions, in ascending order, of operations that took effect but have not returned. */
-  readonly ahead: readonly number[];
+  readonly linearizedPending: readonly number[];
   readonly others: number;
   readonly used: UsedOperation<I, O> | undefined;
 }
@@ -94,7 +94,7 @@ class Search<S, I, O> {
     this.#budget = budget;
     this.#states = new StateTable(model);
     const state = this.#states.intern(model.init());
-    this.#configurations = new Map([['', { state, ahead: [], others: 0, used: undefined }]]);
+    this.#configurations = new Map([['', { state, linearizedPending: [], others: 0, used: undefined }]]);
   }
 
   get isStuck(): boolean {
@@ -110,7 +110,7 @@ class Search<S, I, O> {
     const isNeeded = this.#isNeeded(position);
     for (const configuration of this.#configurations.values()) {
       this.#budget.tick();
-      if (configuration.ahead.includes(position))
+      if (configuration.linearizedPending.includes(position))
         addConfiguration(next, withoutPending(configuration, position));
       else {
         if (!isNeeded) addConfiguration(next, configuration);
@@ -127,7 +127,7 @@ class Search<S, I, O> {
     if (this.#model.subsumes === undefined) return;
     const groups = new Map<string, Configuration<I, O>[]>();
     for (const one of configurations.values()) {
-      const ahead = one.ahead.join();
+      const ahead = one.linearizedPending.join();
       if (!groups.get(ahead)?.push(one)) groups.set(ahead, [one]);
     }
     for (const group of groups.values()) {
@@ -165,7 +165,7 @@ class Search<S, I, O> {
     // Map iteration also visits the entries that are added during the loop.
     for (const configuration of seen.values()) {
       for (const position of this.#pendingPositions) {
-        if (configuration.ahead.includes(position)) continue;
+        if (configuration.linearizedPending.includes(position)) continue;
         if (afterOptional.has(configuration) && this.#isBlindWrite(position)) continue;
         this.#budget.tick();
         const after = this.#applyOperation(configuration, position);
@@ -195,22 +195,25 @@ class Search<S, I, O> {
     const result = this.#model.step(state, operation.input, operation.output);
     if (result === ILLEGAL) return undefined;
     const isOther = !this.#keptIds.has(operation.id);
-    const { ahead, others, used } = configuration;
+    const { linearizedPending, others, used } = configuration;
     return {
       state: this.#states.intern(result),
-      ahead: [...ahead, position].sort((a, b) => a - b),
+      linearizedPending: [...linearizedPending, position].sort((a, b) => a - b),
       others: others + Number(isOther),
       used: isOther ? { operation, previous: used } : used,
     };
   }
 }
 
-function keyOf({ state, ahead }: Configuration<unknown, unknown>): string {
-  return `${state} ${ahead.join()}`;
+function keyOf({ state, linearizedPending }: Configuration<unknown, unknown>): string {
+  return `${state} ${linearizedPending.join()}`;
 }
 
 function withoutPending<I, O>(configuration: Configuration<I, O>, position: number): Configuration<I, O> {
-  return { ...configuration, ahead: configuration.ahead.filter((other) => other !== position) };
+  return {
+    ...configuration,
+    linearizedPending: configuration.linearizedPending.filter((other) => other !== position),
+  };
 }
 
 /** Adds a configuration. Of two equal configurations, keeps the one that used fewer optional operations. */

@@ -19,7 +19,7 @@
 import { OutOfBudget, type Budget } from './budget.ts';
 import { minimalCounterexample, type MinimalCounterexample } from './counterexample-minimal.ts';
 import { describeOperation } from './describe.ts';
-import { compile, isUnknown, operationsOf, type CompiledProblem } from './jit/compile.ts';
+import { compile, isUnknown, keptOperations, type CompiledProblem } from './jit/compile.ts';
 import type { Model, Operation } from './model.ts';
 import { reducedHistory } from './observed.ts';
 import { withUnknownOutcome, type FirstViolation } from './prefix.ts';
@@ -116,7 +116,7 @@ class CounterexampleShrinker<S, I, O> {
       withUnknownOutcome(this.#model, operation).length === 0;
     try {
       if (!this.#keepSuspects()) {
-        this.#operations = operationsOf(compile(this.#model, this.#operations, this.#budget));
+        this.#operations = keptOperations(compile(this.#model, this.#operations, this.#budget));
         this.#keepLatest();
       }
       this.#dropInBatches(isObserver);
@@ -138,7 +138,7 @@ class CounterexampleShrinker<S, I, O> {
     const some = reducedHistory(this.#model, this.#operations, kept, this.#budget);
     if (!some) return false;
     const compiled = this.#compileIfInvalid(some);
-    if (compiled) this.#operations = operationsOf(compiled);
+    if (compiled) this.#operations = keptOperations(compiled);
     return compiled !== undefined;
   }
 
@@ -184,13 +184,13 @@ class CounterexampleShrinker<S, I, O> {
     if (!compiled) return false;
     // Restore the outcome of each remaining operation. If it then observes a dropped operation, keep that one too.
     for (;;) {
-      const left = new Set(operationsOf(compiled).map(({ id }) => id));
+      const left = new Set(keptOperations(compiled).map(({ id }) => id));
       const still = new Set([...out].filter((id) => !left.has(id)));
       if (still.size === out.size) break;
       out = still;
       compiled = compile(this.#model, candidate(), this.#budget);
     }
-    this.#operations = operationsOf(compiled);
+    this.#operations = keptOperations(compiled);
     return true;
   }
 
@@ -272,7 +272,7 @@ function configurationsOf<S, I, O>(
   for (let e = 0; e < search.furthest; e++)
     if ((compiled.events[e]! & 1) === 0) called.push(compiled.events[e]! >> 1);
   const blocked = compiled.events[search.furthest]! >> 1;
-  const operations = operationsOf(compiled);
+  const operations = keptOperations(compiled);
   const idOf = (operation: number): number => operations[operation]!.id;
   // With the other operations removed, the search may fail at an earlier operation than the original search did.
   if (idOf(blocked) !== last) return undefined;

@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import { idsOf, repeatedId, UNKNOWN_ID } from './ids.ts';
+import { buildIdIndex, repeatedId, UNKNOWN_ID } from './ids.ts';
 import type { Operation } from './model.ts';
 import { Random } from './testing/random.ts';
 
@@ -19,7 +19,7 @@ describe.each(ID_DISTRIBUTIONS)('ids %s', (_, draw) => {
   test('a lookup returns the last position of a known ID, and UNKNOWN_ID for any other', () => {
     for (let run = 0; run < 500; run++) {
       const ids = Array.from({ length: random.int(20) }, draw);
-      const found = idsOf(operationsOf(ids));
+      const found = buildIdIndex(operationsOf(ids));
       for (const id of [...ids, ...ids.map((id) => id + 1), draw(), ids[0]! + 0.5, NaN]) {
         expect(found.find(id)).toBe(ids.includes(id) ? ids.lastIndexOf(id) : UNKNOWN_ID);
       }

@@ -15,7 +15,7 @@ export interface Ids {
 }
 
 /** Builds the index. If an id is repeated, `find` returns the last operation with that id. */
-export function idsOf(operations: readonly Operation[]): Ids {
+export function buildIdIndex(operations: readonly Operation[]): Ids {
   const { lowest, range } = rangeOf(operations);
   if (!(range > 0)) return new MappedIds(operations);
   if (range <= MAX_ENTRIES_PER_OPERATION * operations.length) return new DenseIds(operations, lowest, range);

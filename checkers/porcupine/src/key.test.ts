@@ -18,7 +18,7 @@ describe('the key', () => {
     ['the same object', point, point],
   ])('two values have the same comparison key if they are %s', (_, a, b) => {
     const keys = new KeyInterner();
-    expect(keys.of(a)).toBe(keys.of(b));
+    expect(keys.intern(a)).toBe(keys.intern(b));
   });
 
   test('different values have different comparison keys', () => {
@@ -63,9 +63,9 @@ describe('the key', () => {
       new Map(),
     ];
     const keys = new KeyInterner();
-    const numbers = different.map((value) => keys.of(value));
+    const numbers = different.map((value) => keys.intern(value));
     expect(new Set(numbers).size).toBe(different.length);
-    expect(different.map((value) => keys.of(value))).toEqual(numbers);
+    expect(different.map((value) => keys.intern(value))).toEqual(numbers);
   });
 
   test('a circular value has the same comparison key only as itself', () => {
@@ -76,7 +76,7 @@ describe('the key', () => {
     };
     const [a, b] = [circular(), circular()];
     const keys = new KeyInterner();
-    expect(keys.of(a)).toBe(keys.of(a));
-    expect(keys.of(a)).not.toBe(keys.of(b));
+    expect(keys.intern(a)).toBe(keys.intern(a));
+    expect(keys.intern(a)).not.toBe(keys.intern(b));
   });
 });

@@ -20,13 +20,13 @@ export class KeyInterner {
   /** Maps (path number, number of the next item) to the number of the extended path. */
   readonly #paths = new Pairs();
 
-  of(value: unknown, depth = 0): number {
+  intern(value: unknown, depth = 0): number {
     if (typeof value !== 'object' || value === null) return this.#primitiveId(value);
     if (depth === MAX_DEPTH) return this.#primitiveId(value);
     if (Array.isArray(value)) {
       let path = LIST_TAG;
       // An indexed loop is faster than `for of`. A hole in the array reads as undefined in both.
-      for (let i = 0; i < value.length; i++) path = this.#extendPath(path, this.of(value[i], depth + 1));
+      for (let i = 0; i < value.length; i++) path = this.#extendPath(path, this.intern(value[i], depth + 1));
       return path;
     }
     if (!isPlainObject(value)) return this.#primitiveId(value);
@@ -36,7 +36,7 @@ export class KeyInterner {
     for (const name in value) {
       path = this.#extendPath(
         this.#extendPath(path, this.#primitiveId(name)),
-        this.of(value[name], depth + 1),
+        this.intern(value[name], depth + 1),
       );
     }
     return path;

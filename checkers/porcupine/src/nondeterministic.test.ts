@@ -13,9 +13,9 @@ import { randomHistory, registerStep } from './testing/random-history.ts';
 import { Random } from './testing/random.ts';
 import { timeline } from './testing/timeline.ts';
 import type { Value } from './models/value.ts';
-import { draws } from './testing/draws.ts';
+import { caseCount } from './testing/draws.ts';
 
-const RUNS = draws(10_000);
+const RUNS = caseCount(10_000);
 
 /** A register that may start as null or 1, and whose cas may fail even if it finds the expected value. */
 const weakCasRegister: NondeterministicModel<Value, RegisterInput, RegisterOutput> = {

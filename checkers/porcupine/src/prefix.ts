@@ -56,7 +56,7 @@ export function firstViolation<S, I, O>(
   let shownBy = suspects;
   const isExplained = (last: number): boolean => {
     budget.checkLimits();
-    const answer = decide(prefix(model, operations, completed[last]!));
+    const answer = decide(historyPrefix(model, operations, completed[last]!));
     if (answer.kind === 'undecided') throw new Error(`a prefix was not decided: ${answer.why}`);
     if (answer.kind === 'invalid') shownBy = answer.suspects ?? [];
     else longest = answer.witness;
@@ -69,10 +69,10 @@ export function firstViolation<S, I, O>(
     if (isExplained(probe)) low = probe + 1;
     else high = probe;
   };
-  if (progress.isMost && progress.suspects) {
+  if (progress.isMaximal && progress.suspects) {
     high = low;
     shownBy = progress.suspects;
-  } else if (progress.isMost && low < high) narrow(low);
+  } else if (progress.isMaximal && low < high) narrow(low);
   // Start at the likely position: the last return among the operations reported as showing the violation, or just after
   // the prefix known to be linearizable.
   const shown = (): number => {
@@ -100,7 +100,7 @@ export function firstViolation<S, I, O>(
   }
   while (low < high) narrow((low + high) >> 1);
   const blocked = completed[high]!;
-  return { operations: prefix(model, operations, blocked), blocked, longest, suspects: shownBy };
+  return { operations: historyPrefix(model, operations, blocked), blocked, longest, suspects: shownBy };
 }
 
 function lastReturnOf(ids: readonly number[], operations: readonly Operation[]): number | undefined {
@@ -113,7 +113,7 @@ function lastReturnOf(ids: readonly number[], operations: readonly Operation[]):
 }
 
 /** Returns the history up to and including the return of `last`. Intervals are closed, so calls at that time count. */
-function prefix<S, I, O>(
+function historyPrefix<S, I, O>(
   model: Model<S, I, O>,
   operations: readonly Operation<I, O>[],
   last: Operation<I, O>,

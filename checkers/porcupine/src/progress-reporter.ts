@@ -1,7 +1,7 @@
 /** Reports the progress of a check to its caller. */
 import type { CheckOptions } from './result.ts';
 
-const PULSE_MS = 100;
+const REPORT_INTERVAL_MS = 100;
 
 /** Calls `onProgress` at a limited rate. */
 export class ProgressReporter {
@@ -16,8 +16,8 @@ export class ProgressReporter {
     this.#partitions = partitions;
   }
 
-  readonly at = (now: number): void => {
-    if (now - this.#lastReportTime < PULSE_MS) return;
+  readonly reportIfDue = (now: number): void => {
+    if (now - this.#lastReportTime < REPORT_INTERVAL_MS) return;
     this.#lastReportTime = now;
     this.report();
   };

@@ -3,7 +3,7 @@ import { checkOperations, checkPartitions, checkRecording } from './check.ts';
 import { MalformedHistory } from './events.ts';
 import type { Effect, Model, Operation, Operations } from './model.ts';
 import { kv, type KvInput, type KvOutput, type KvState } from './models/kv.ts';
-import { byKey, keyOf } from './models/observe.ts';
+import { partitionByKey, keyOf } from './models/observe.ts';
 import { register } from './models/register.ts';
 import { Recording } from './recording.ts';
 import type { CheckedHistory } from './result.ts';
@@ -71,7 +71,7 @@ describe.each<readonly [string, Partial<SimulationSettings>]>([
         const recording = recordingOf(history);
         for (const again of [recording, recording, copyingRecordingOf(history), lazyRecordingOf(history)])
           expect(withoutTimings(checkRecording(again, OPTIONS))).toEqual(withoutTimings(expected));
-        expect(withoutTimings(checkPartitions(kv(), byKey(history), OPTIONS))).toEqual(
+        expect(withoutTimings(checkPartitions(kv(), partitionByKey(history), OPTIONS))).toEqual(
           withoutTimings(expected),
         );
       }

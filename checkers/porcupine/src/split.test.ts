@@ -2,7 +2,7 @@ import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import type { Operation } from './model.ts';
 import { kv, type KvInput, type KvOutput } from './models/kv.ts';
-import { byKey } from './models/observe.ts';
+import { partitionByKey } from './models/observe.ts';
 import { inMemoryOrder, splitByIndex, split, splitBefore, type Split } from './split.ts';
 
 type KvOperation = Operation<KvInput, KvOutput>;
@@ -40,7 +40,7 @@ test('a history of a model with keys is partitioned by key, and its operations a
     fc.property(keys, (drawn) => {
       const history = drawn.map((key, id) => get(id, key));
       const found = split(kv(), history).partitions;
-      expect(found.map(({ label, operations }) => ({ label, operations }))).toEqual(byKey(history));
+      expect(found.map(({ label, operations }) => ({ label, operations }))).toEqual(partitionByKey(history));
       expect(operationsInVisitOrder(split(kv(), history))).toEqual(history);
     }),
   );

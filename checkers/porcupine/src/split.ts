@@ -5,7 +5,7 @@
  */
 import { validateOperations, OperationValidator } from './events.ts';
 import type { Model, Operation, Operations, Partition } from './model.ts';
-import { byKey, keyOf } from './models/observe.ts';
+import { partitionByKey, keyOf } from './models/observe.ts';
 
 export interface Split<I, O> {
   readonly partitions: readonly LazyPartition<I, O>[];
@@ -67,7 +67,7 @@ class Validators {
 
 /** Partitions a history as the model specifies. Throws `MalformedHistory`. */
 export function split<S, I, O>(model: Model<S, I, O>, operations: Operations<I, O>): Split<I, O> {
-  if ((model.partition as unknown) === byKey)
+  if ((model.partition as unknown) === partitionByKey)
     return splitByKey(operations as Operations<{ readonly key?: string } & I, O>);
   if (!model.partition) {
     const whole = splitByIndex(operations, [''], new Int32Array(operations.length));
@@ -83,7 +83,7 @@ export function splitBefore<I, O>(partitions: readonly Partition<I, O>[]): Split
   return { ...interleavedSplit(partitions), validators };
 }
 
-/** Combines `byKey` and `validateOperations` in one pass. */
+/** Combines `partitionByKey` and `validateOperations` in one pass. */
 function splitByKey<I extends { readonly key?: string }, O>(operations: Operations<I, O>): Split<I, O> {
   const partitionOf = new Int32Array(operations.length);
   const labels = new Map<string, number>();

@@ -1,5 +1,5 @@
 /** Verifies a linearization against the model and real-time order, independently of the search. */
-import { idsOf, UNKNOWN_ID } from './ids.ts';
+import { buildIdIndex, UNKNOWN_ID } from './ids.ts';
 import { ILLEGAL, type Model, type Operation } from './model.ts';
 
 /**
@@ -12,7 +12,7 @@ export function verifyWitness<S, I, O>(
   operations: readonly Operation<I, O>[],
   order: readonly number[],
 ): string | undefined {
-  const ids = idsOf(operations);
+  const ids = buildIdIndex(operations);
   const isPlaced = new Uint8Array(operations.length);
   const calls = new Float64Array(order.length);
   const returns = new Float64Array(order.length);

@@ -26,7 +26,7 @@ export function stepsOf(
   edges: readonly number[],
 ): CycleStep[] {
   const { length, elementKeys } = recording;
-  const rows = graph.rows();
+  const rows = graph.edgeOffsets();
   const sources = edges.map((place) => sourceOf(rows, place));
   // Start at a transaction, so that no step is split.
   const start = Math.max(
@@ -50,7 +50,7 @@ export function stepsOf(
 /** Merges consecutive steps on one key or in one session. */
 export function mergeSteps(
   recording: Recording,
-  { lines }: Dependencies,
+  { versionOrders }: Dependencies,
   steps: readonly CycleStep[],
 ): readonly CycleStep[] {
   const all = [...steps];
@@ -58,7 +58,7 @@ export function mergeSteps(
     isAntiDependency(one) && isAntiDependency(next);
   const isAdjacent = steps.some((step, at) => areMisses(step, steps[(at + 1) % steps.length]!));
   for (let at = 0; at + 1 < all.length && all.length > 2;) {
-    const step = mergeTwoSteps(recording, lines, all[at]!, all[at + 1]!);
+    const step = mergeTwoSteps(recording, versionOrders, all[at]!, all[at + 1]!);
     // Do not merge if that would make two anti-dependencies adjacent: snapshot isolation allows such a cycle, so it
     // would no longer prove a violation.
     if (step === undefined || (!isAdjacent && areMisses(step, all[(at + 2) % all.length]!))) at++;

@@ -8,7 +8,7 @@ import { LOST_APPEND, type AnomalyText } from './anomaly-text.ts';
 import type { ProofLabels } from './labels.ts';
 import { cycleName } from './cycle-names.ts';
 import { isAntiDependency, mergeSteps, stepsOf, type CycleStep } from './cycle-steps.ts';
-import { lossIn, lossSentences, type LostElements } from './lost.ts';
+import { findLostElements, lossSentences, type LostElements } from './lost.ts';
 
 type CycleProof = Extract<Proof, { kind: 'cycle' | 'lack' }>;
 
@@ -46,12 +46,17 @@ export function describeCycle(cast: ProofLabels, proof: CycleProof): AnomalyText
 }
 
 /** Fills in the element that a read missed. The dependency graph does not store it if no read returned that append. */
-function withMissedElement(cast: ProofLabels, { lines, outside }: Dependencies, step: CycleStep): CycleStep {
+function withMissedElement(
+  cast: ProofLabels,
+  { versionOrders, externalReads }: Dependencies,
+  step: CycleStep,
+): CycleStep {
   const { from, to } = step;
   const key =
     step.key >= 0
       ? step.key
-      : outside.find((read) => read.reader === from && lines[read.key]!.unread.includes(to))!.key;
+      : externalReads.find((read) => read.reader === from && versionOrders[read.key]!.unread.includes(to))!
+          .key;
   const reads = cast.reads(from, key);
   const candidates = [...(step.element < 0 ? [] : [step.element]), ...cast.writes(to, key)];
   const element = candidates.find((one) => reads.some(({ elements }) => !elements.includes(one)));
@@ -102,8 +107,13 @@ export function describeStep(
 }
 
 /** Cites the read that shows the order of two appends. */
-function appendOrder(cast: ProofLabels, { places }: Dependencies, { from, to, key }: CycleStep): string {
-  const position = (element: number): number => (places[element]! < 0 ? Infinity : places[element]!);
+function appendOrder(
+  cast: ProofLabels,
+  { appendPositions }: Dependencies,
+  { from, to, key }: CycleStep,
+): string {
+  const position = (element: number): number =>
+    appendPositions[element]! < 0 ? Infinity : appendPositions[element]!;
   const earlier = cast.writes(from, key).reduce((a, b) => (position(b) < position(a) ? b : a));
   const later = cast.writes(to, key).find((element) => position(element) > position(earlier))!;
   const isRead = position(later) < Infinity;
@@ -126,7 +136,7 @@ function underlyingLoss(
   const [miss, ...others] = steps.filter(isAntiDependency);
   if (miss === undefined || others.length > 0) return undefined;
   const { begins, ends } = cast.recording;
-  const loss = lossIn(cast, miss.key);
+  const loss = findLostElements(cast, miss.key);
   if (!loss?.elements.includes(miss.element) || ends.at(miss.to) > begins.at(miss.from)) return undefined;
   const { faults, finalReads = Infinity } = cast.evidence;
   const node = cast.timing(miss.to).node ?? undefined;

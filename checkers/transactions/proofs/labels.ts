@@ -73,7 +73,7 @@ export class ProofLabels {
   }
 
   timing(transaction: number): Timing {
-    return this.evidence.timings.of(this.recording.begins.at(transaction));
+    return this.evidence.timings.get(this.recording.begins.at(transaction));
   }
 
   /** Returns the steps of a transaction, optionally only those on one key. Only committed transactions have reads. */
@@ -140,7 +140,7 @@ export class ProofLabels {
     const { reads, irregularLists: odd, keys, isOfRegisters } = this.recording;
     const length = reads.at(read);
     if (isOfRegisters) return length === 0 ? [] : [length - 1];
-    return length < 0 ? odd[-1 - length]! : keys[key]!.spine.slice(0, length);
+    return length < 0 ? odd[-1 - length]! : keys[key]!.longestElements.slice(0, length);
   }
 
   /** `[1 2 3]`, or with omitted runs: `[12 more, 13 14]`. */

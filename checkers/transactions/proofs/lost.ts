@@ -1,5 +1,5 @@
 /** Describes acknowledged appends that disappeared from a list. */
-import { counted } from '../../listed.ts';
+import { formatCount } from '../../listed.ts';
 import { joinWithAnd, seconds } from '../../wording.ts';
 import { OK } from '../recording.ts';
 import type { ProofLabels, ListRead } from './labels.ts';
@@ -15,7 +15,7 @@ export interface LostElements {
 /** The writers of at most this many lost elements are listed. */
 const MAX_LISTED_WRITERS = 4;
 
-export function lossIn(cast: ProofLabels, key: number): LostElements | undefined {
+export function findLostElements(cast: ProofLabels, key: number): LostElements | undefined {
   const { recording } = cast;
   let last: ListRead | undefined;
   // Transactions are numbered in the order in which they began.
@@ -60,7 +60,7 @@ export function lossSentences(
   const seen = listed.filter((element) => earlier?.elements.includes(element));
   const isOne = elements.length === 1;
   return [
-    `${counted(elements.length, 'acknowledged append')} to ${cast.key(key)} ${isOne ? 'is' : 'are'} lost: ${values(listed, elements.length)}.`,
+    `${formatCount(elements.length, 'acknowledged append')} to ${cast.key(key)} ${isOne ? 'is' : 'are'} lost: ${values(listed, elements.length)}.`,
     ...acknowledgements,
     ...(earlier === undefined || seen.length === 0
       ? []

@@ -7,7 +7,7 @@ import { FAILED } from '../recording.ts';
 import { displayValue } from '../words.ts';
 import { LOST_APPEND, type AnomalyText } from './anomaly-text.ts';
 import type { ProofLabels, ListRead } from './labels.ts';
-import { lossIn, lossSentences } from './lost.ts';
+import { findLostElements, lossSentences } from './lost.ts';
 import { describeInternalAnomaly } from './own.ts';
 
 type UnnamedAnomalyText = Omit<AnomalyText, 'name'>;
@@ -152,7 +152,7 @@ function divergentReads(cast: ProofLabels, { reader, key }: ReadAnomaly): Unname
     const [a, b] = forkOf(one, other)!;
     return `${cast.label(one.reader)} read ${cast.value(a)} at the position in ${cast.key(key)} where ${cast.label(other.reader)} read ${cast.value(b)}. Appends never change earlier elements, so both reads cannot be right.`;
   };
-  const loss = lossIn(cast, key);
+  const loss = findLostElements(cast, key);
   if (loss !== undefined) {
     const lost = new Set(loss.elements);
     const lostIn = (read: ListRead): number | undefined => read.elements.find((element) => lost.has(element));

@@ -33,7 +33,7 @@ function describeRegisterAnomaly(
     element === undefined ? 'null' : cast.value(element);
   let known: { readonly isRead: boolean; readonly element: number | undefined } | undefined;
   for (const access of cast.accesses(reader, key)) {
-    const element = access.isRead ? access.elements[0] : cast.recording.canonical(access.element);
+    const element = access.isRead ? access.elements[0] : cast.recording.canonicalElement(access.element);
     if (!access.isRead || known === undefined) known = { isRead: access.isRead, element };
     if (known.element === element || (isOwnWrite && known.isRead)) continue;
     const sentence = known.isRead

@@ -2,7 +2,7 @@
 import { SESSION_EDGE, TIME_EDGE, WRITE_READ } from '../graph.ts';
 import type { Proof } from '../judge.ts';
 import type { ReadAnomaly } from '../read-anomaly.ts';
-import { rowNamed } from '../predicates.ts';
+import { parseRowKey } from '../predicates.ts';
 import { CYCLE_SENTENCE } from '../words.ts';
 import type { AnomalyText } from './anomaly-text.ts';
 import type { ProofLabels } from './labels.ts';
@@ -20,7 +20,7 @@ export function describePredicateProof(cast: ProofLabels, proof: Proof): Anomaly
     if (step.kind === SESSION_EDGE || step.kind === TIME_EDGE)
       return describeStep(cast, proof.dependencies, step);
     const [one, other] = [cast.label(step.from), cast.label(step.to)];
-    const [group, row] = rowNamed(cast.key(step.key));
+    const [group, row] = parseRowKey(cast.key(step.key));
     return step.kind === WRITE_READ
       ? {
           sentence: `${describeSelect(cast, step.to, step.key, 'with')}, which ${one} inserted, so ${other} came after ${one}.`,
@@ -42,7 +42,7 @@ export function describePredicateProof(cast: ProofLabels, proof: Proof): Anomaly
 
 /** Describes whether a select returned a row, such as `T1 selected k3 without row 2`. */
 function describeSelect(cast: ProofLabels, reader: number, key: number, how: 'with' | 'without'): string {
-  const [group, row] = rowNamed(cast.key(key));
+  const [group, row] = parseRowKey(cast.key(key));
   return `${cast.label(reader)} selected ${group} ${how} row ${row}`;
 }
 
@@ -97,7 +97,7 @@ function describePredicateMisread(
     case 'duplicate element':
       return { title: 'duplicate row', sentences: [describeDuplicateRow(cast, key)] };
     default: {
-      const [, , isOutside] = rowNamed(cast.key(key));
+      const [, , isOutside] = parseRowKey(cast.key(key));
       return {
         sentences: [
           `${withRow}, which ${isOutside ? 'is outside the selected range' : 'no transaction inserted'}.`,

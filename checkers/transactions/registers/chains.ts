@@ -15,13 +15,13 @@ export interface Chains {
   /** By head: the last version of the chain. */
   readonly tail: Int32Array;
   /** By key: the heads, except that of the chain that starts at the initial version. */
-  readonly ofKey: readonly (readonly number[])[];
+  readonly headsByKey: readonly (readonly number[])[];
 }
 
-export function chainsOf({ all, ofKey, read, written }: Versions): Chains {
+export function chainsOf({ all, byKey, read, written }: Versions): Chains {
   const next = new Int32Array(all.length).fill(-1);
   const previous = new Int32Array(all.length).fill(-1);
-  const own = new Int32Array(ofKey.length);
+  const own = new Int32Array(byKey.length);
   for (let one = 0; one < read.length; one++) {
     for (const version of written[one]!) own[all[version]!.key] = version;
     for (const version of read[one]!) {
@@ -40,5 +40,11 @@ export function chainsOf({ all, ofKey, read, written }: Versions): Chains {
       tail[first] = version;
     }
   }
-  return { next, previous, head, tail, ofKey: ofKey.map((list) => list.filter((one) => previous[one]! < 0)) };
+  return {
+    next,
+    previous,
+    head,
+    tail,
+    headsByKey: byKey.map((list) => list.filter((one) => previous[one]! < 0)),
+  };
 }

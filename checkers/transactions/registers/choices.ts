@@ -33,10 +33,10 @@ export class Choices implements ChoiceSource<RegisterChoice> {
   constructor(constraints: Constraints, budget: Budget) {
     this.#constraints = constraints;
     this.#budget = budget;
-    this.#changedKeys = new Set(constraints.versions.ofKey.keys());
+    this.#changedKeys = new Set(constraints.versions.byKey.keys());
     for (const read of constraints.versions.ambiguous) {
-      listIn(this.#ambiguousReads, read.key).push(read);
-      listIn(this.#keysOfReader, read.reader).push(read.key);
+      getOrCreateList(this.#ambiguousReads, read.key).push(read);
+      getOrCreateList(this.#keysOfReader, read.reader).push(read.key);
     }
   }
 
@@ -88,11 +88,11 @@ export class Choices implements ChoiceSource<RegisterChoice> {
 
   #findWrongReads(key: number, positions: Int32Array, found: RegisterChoice[]): void {
     const constraints = this.#constraints;
-    const { all, ofKey } = constraints.versions;
+    const { all, byKey } = constraints.versions;
     const { recording } = constraints.history;
     const positionOf = (version: number): number => positions[constraints.commitOf(version)]!;
-    const valueOf = (version: number): number => recording.canonical(all[version]!.element);
-    const versions = ofKey[key]!.toSorted((a, b) => positionOf(a) - positionOf(b));
+    const valueOf = (version: number): number => recording.canonicalElement(all[version]!.element);
+    const versions = byKey[key]!.toSorted((a, b) => positionOf(a) - positionOf(b));
     const places = versions.map(positionOf);
     const reads = this.#ambiguousReads.get(key)!;
     this.#budget.spend(20 * (versions.length + reads.length));
@@ -135,7 +135,7 @@ export class Choices implements ChoiceSource<RegisterChoice> {
   }
 }
 
-function listIn<T>(lists: Map<number, T[]>, key: number): T[] {
+function getOrCreateList<T>(lists: Map<number, T[]>, key: number): T[] {
   let list = lists.get(key);
   if (list === undefined) lists.set(key, (list = []));
   return list;

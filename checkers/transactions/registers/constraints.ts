@@ -71,8 +71,8 @@ export class Constraints {
     this.graph = new Graph(nodes, 2 * recording.reads.length + versions.all.length + 4 * recording.length);
     this.#addReads();
     const ends = { from: (one: number) => this.commit(one), to: (one: number) => this.begin(one) };
-    if (order === 'session') addSessions(recording, versions.live, this.graph, ends);
-    if (order === 'time') addRealTimeEdges(recording, versions.live, this.graph, ends);
+    if (order === 'session') addSessions(recording, versions.tookEffect, this.graph, ends);
+    if (order === 'time') addRealTimeEdges(recording, versions.tookEffect, this.graph, ends);
     this.givenEdgeCount = this.graph.edges;
   }
 
@@ -131,7 +131,7 @@ export class Constraints {
 
   /** Whether the chain `one` is known to precede the chain `other`. */
   precedes(one: number, other: number): boolean {
-    return one < this.versions.ofKey.length || this.#orderedPairs.has(one * this.versions.all.length + other);
+    return one < this.versions.byKey.length || this.#orderedPairs.has(one * this.versions.all.length + other);
   }
 
   /** Records that the version `one` was written before the version `other`. */
@@ -187,10 +187,10 @@ export class Constraints {
   }
 
   #addReads(): void {
-    const { all, live } = this.versions;
+    const { all, tookEffect } = this.versions;
     const { graph } = this;
     for (let one = 0; this.nodesPerTransaction === 2 && one < this.transactions; one++) {
-      if (live[one] === 1) graph.add(this.begin(one), this.commit(one), BEGIN_COMMIT_EDGE);
+      if (tookEffect[one] === 1) graph.add(this.begin(one), this.commit(one), BEGIN_COMMIT_EDGE);
     }
     const next = this.hasAntiDependencies ? this.history.chains.next : undefined;
     for (let version = 0; version < all.length; version++) {

@@ -40,7 +40,7 @@ export function decide(
   budget.spend(10 * stepKeys.length);
   const constraints = new Constraints(history, isolation, order);
   if (isolation === 'committed')
-    return likelyOrder(constraints, budget) ? 'holds' : cycleIn(constraints, budget);
+    return likelyOrder(constraints, budget) ? 'holds' : findCycleProof(constraints, budget);
   if (isolation === 'atomic' || isolation === 'causal') {
     const found = applyVisibilityToFixpoint(constraints, budget);
     return 'kind' in found ? found : 'holds';
@@ -52,7 +52,7 @@ export function decide(
 /** Snapshot isolation and serializability. */
 function decideStrong(constraints: Constraints, budget: Budget): LevelDecision {
   const first = likelyOrder(constraints, budget);
-  if (first === undefined) return cycleIn(constraints, budget);
+  if (first === undefined) return findCycleProof(constraints, budget);
   // If the history has real timestamps, the first order is usually almost right. Let the solver try to repair it, which
   // is cheaper than deducing write orders first.
   if (constraints.history.isTimed) {
@@ -80,7 +80,7 @@ function verifyWitness(constraints: Constraints, { nodes }: NodeOrder): 'holds' 
   const events = new Integers(2 * constraints.transactions);
   for (const node of nodes) {
     const one = constraints.transactionOf(node);
-    if (one < 0 || versions.live[one] !== 1) continue;
+    if (one < 0 || versions.tookEffect[one] !== 1) continue;
     if (scale === 1) events.push(2 * one);
     events.push(scale === 1 ? 2 * one + 1 : node);
   }
@@ -104,14 +104,14 @@ function pruneFully(
     if (pruneRound(constraints, ordering, budget, neighbours) === 0 && neighbours > 0) return ordering;
     neighbours = COMPARED_SUCCESSORS;
   }
-  return cycleIn(constraints, budget);
+  return findCycleProof(constraints, budget);
 }
 
 /** Applies the visibility rule until nothing more follows. Returns the last order, or a proof. */
 function applyVisibilityToFixpoint(constraints: Constraints, budget: Budget): NodeOrder | Proof {
   for (let isComplete = false; ;) {
     const ordering = likelyOrder(constraints, budget);
-    if (ordering === undefined) return cycleIn(constraints, budget);
+    if (ordering === undefined) return findCycleProof(constraints, budget);
     if (isComplete) return ordering;
     const deduced = deduceFromVisibility(constraints, ordering, budget);
     if (typeof deduced === 'object') return missedWriteProof(constraints, deduced, budget);
@@ -192,7 +192,7 @@ function explainRefutation(
   };
 }
 
-function cycleIn(constraints: Constraints, budget: Budget): Proof {
+function findCycleProof(constraints: Constraints, budget: Budget): Proof {
   const { graph, transactions, nodesPerTransaction: scale } = constraints;
   budget.spend(10 * constraints.size);
   const rule = { kinds: -1 };
@@ -212,7 +212,7 @@ function missedWriteProof(constraints: Constraints, { version }: MissedWrite, bu
   constraints.orderInitialRead(reader, version);
   // Adding edges moved all entries of the adjacency arrays, so look the new edges up again: each is the last edge of
   // its source node.
-  const rows = graph.rows();
+  const rows = graph.edgeOffsets();
   const path = pathTo(constraints, writer, [reader], limit, budget)!;
   const edges = [...path, rows[reader + 1]! - 1, rows[constraints.nodeAfterReaders(key) + 1]! - 1];
   verifyCycle(constraints, edges, budget);

@@ -126,7 +126,7 @@ class CycleExplainer {
   }
 
   explain(edges: readonly number[]): readonly string[] {
-    const rows = this.#constraints.graph.rows();
+    const rows = this.#constraints.graph.edgeOffsets();
     // Start at a transaction, so that no step is split.
     const start = Math.max(
       0,
@@ -139,7 +139,7 @@ class CycleExplainer {
   /** Describes the steps between transactions, each after its premises. */
   #explainPath(edges: readonly number[]): void {
     const { graph } = this.#constraints;
-    const rows = graph.rows();
+    const rows = graph.edgeOffsets();
     let from = -1;
     let kind = 0;
     let read = -1;

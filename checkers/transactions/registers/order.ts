@@ -32,7 +32,7 @@ export function likelyOrder(constraints: Constraints, budget: Budget): NodeOrder
 }
 
 function inDegreesOf({ graph }: Constraints): Int32Array {
-  graph.rows();
+  graph.edgeOffsets();
   const degrees = new Int32Array(graph.nodes);
   for (let place = 0; place < graph.edges; place++) degrees[graph.to(place)]!++;
   return degrees;
@@ -44,7 +44,7 @@ function inDegreesOf({ graph }: Constraints): Int32Array {
  */
 function depthsOf(constraints: Constraints): Int32Array | undefined {
   const { graph, transactions } = constraints;
-  const rows = graph.rows();
+  const rows = graph.edgeOffsets();
   const degrees = inDegreesOf(constraints);
   const queue = new Int32Array(graph.nodes);
   const depths = new Int32Array(graph.nodes);
@@ -103,16 +103,16 @@ class Scheduler {
     for (let node = 0; node < this.#ranks.length; node++) this.#ranks[node] = ranks[node >> (scale - 1)]!;
     this.#writers = new Heap(this.#ranks);
     this.#blockedNodes = new Heap(this.#ranks);
-    this.#currentVersions = Int32Array.from(versions.ofKey, (_, key) => key);
-    this.#isLocked = new Uint8Array(versions.ofKey.length);
-    this.#waitersByKey = versions.ofKey.map(() => undefined);
+    this.#currentVersions = Int32Array.from(versions.byKey, (_, key) => key);
+    this.#isLocked = new Uint8Array(versions.byKey.length);
+    this.#waitersByKey = versions.byKey.map(() => undefined);
     this.#waitCounts = new Uint8Array(this.#ranks.length);
     this.#unplacedReaderCounts = history.readerCounts.slice();
   }
 
   run(): Int32Array | undefined {
     const { graph, isolation } = this.#constraints;
-    const rows = graph.rows();
+    const rows = graph.edgeOffsets();
     const degrees = this.#degrees;
     const nodes = new Int32Array(graph.nodes);
     // Read committed and read atomic accept any topological order, so those levels need no locks.

@@ -1,7 +1,7 @@
 /** Verifies an order of writes under parallel snapshot isolation, with the check for lists. */
 import type { Budget } from '../../budget.ts';
 import type { Dependencies } from '../dependencies.ts';
-import { addWriteOrderEdges, addAntiDependencies, edgesOf, type OutsideRead } from '../edges.ts';
+import { addWriteOrderEdges, addAntiDependencies, estimateEdgeCount, type ExternalRead } from '../edges.ts';
 import { Graph, WRITE_READ, WRITE_WRITE } from '../graph.ts';
 import { findMissedAppend } from '../missed-appends.ts';
 import type { Constraints } from './constraints.ts';
@@ -18,16 +18,16 @@ export function suspectPairs(
   budget: Budget,
 ): readonly VersionPair[] | undefined {
   const { history, versions, size, transactions } = constraints;
-  const { all, ofKey, read } = versions;
+  const { all, byKey, read } = versions;
   // The check makes one pass per 32 readers.
   budget.spend(size * (30 + transactions / 128));
   const positionOf = (version: number): number => positions[constraints.commitOf(version)]!;
-  const writes = ofKey.map((list) => list.toSorted((a, b) => positionOf(a) - positionOf(b)));
+  const writes = byKey.map((list) => list.toSorted((a, b) => positionOf(a) - positionOf(b)));
   const lists = toListHistory(constraints, writes);
   const lack = findMissedAppend(history.recording, lists, WRITE_READ | WRITE_WRITE);
   if (lack === undefined) return undefined;
   const versionOf = (element: number, offset = 0): number =>
-    writes[history.recording.elementKeys.at(element)]![lists.places[element]! + offset]!;
+    writes[history.recording.elementKeys.at(element)]![lists.appendPositions[element]! + offset]!;
   const overwrites = lack.path
     .filter((place) => lists.graph.kind(place) === WRITE_WRITE)
     .map((place): VersionPair => [
@@ -44,15 +44,15 @@ function toListHistory(
   writes: readonly (readonly number[])[],
 ): Dependencies {
   const { recording } = history;
-  const { all, live, read } = versions;
-  const graph = new Graph(recording.length, edgesOf(recording));
+  const { all, tookEffect, read } = versions;
+  const graph = new Graph(recording.length, estimateEdgeCount(recording));
   const lines = writes.map((list) => ({
     elements: list.map((version) => all[version]!.element),
     unread: [],
   }));
   const places = new Int32Array(recording.values.length).fill(-1);
   for (const { elements } of lines) elements.forEach((element, place) => (places[element] = place));
-  const outside: OutsideRead[] = [];
+  const outside: ExternalRead[] = [];
   for (const [reader, sources] of read.entries()) {
     for (const version of sources) {
       const { key, element, writer } = all[version]!;
@@ -62,5 +62,12 @@ function toListHistory(
   }
   addWriteOrderEdges(recording, lines, graph);
   addAntiDependencies(recording, lines, outside, graph, []);
-  return { graph, misreads: [], lines, outside, places, live };
+  return {
+    graph,
+    misreads: [],
+    versionOrders: lines,
+    externalReads: outside,
+    appendPositions: places,
+    tookEffect,
+  };
 }

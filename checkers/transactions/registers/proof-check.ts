@@ -21,7 +21,7 @@ import { pathTo, reasonOf } from './reasons.ts';
 
 /** Throws unless the edges form a cycle and each edge is justified. */
 export function verifyCycle(constraints: Constraints, edges: readonly number[], budget: Budget): void {
-  const rows = constraints.graph.rows();
+  const rows = constraints.graph.edgeOffsets();
   const start = edges.findIndex((place) => constraints.transactionOf(sourceOf(rows, place)) >= 0);
   const cycle = [...edges.slice(start), ...edges.slice(0, start)];
   assertProofStep(start >= 0 && sourceOf(rows, cycle[0]!) === constraints.graph.to(cycle.at(-1)!));
@@ -71,7 +71,7 @@ class ProofVerifier {
     for (const [at, place] of path.entries()) {
       this.#budget.spend(100);
       this.#usedEdges.add(place);
-      const [from, to] = [sourceOf(graph.rows(), place), graph.to(place)];
+      const [from, to] = [sourceOf(graph.edgeOffsets(), place), graph.to(place)];
       assertProofStep(at === 0 || graph.to(path[at - 1]!) === from);
       if (constraints.transactionOf(from) >= 0) left = constraints.transactionOf(from);
       const entered = constraints.transactionOf(to);
@@ -84,7 +84,7 @@ class ProofVerifier {
     const constraints = this.#constraints;
     const { graph, versions, order, history } = constraints;
     const { outcomes, processes } = history.recording;
-    const [from, to] = [sourceOf(graph.rows(), place), graph.to(place)];
+    const [from, to] = [sourceOf(graph.edgeOffsets(), place), graph.to(place)];
     const [one, other] = [constraints.transactionOf(from), constraints.transactionOf(to)];
     const version = graph.element(place);
     const isCommitToBegin =
@@ -162,7 +162,11 @@ class ProofVerifier {
     const { key, element } = this.#constraints.versions.all[version]!;
     for (let step = firsts.at(transaction); transaction >= 0 && stepKeys.at(step) >= 0; step++) {
       const value = stepValues.at(step);
-      if (stepKeys.at(step) === key && value < 0 && reads.at(-1 - value) - 1 === recording.canonical(element))
+      if (
+        stepKeys.at(step) === key &&
+        value < 0 &&
+        reads.at(-1 - value) - 1 === recording.canonicalElement(element)
+      )
         return true;
     }
     return false;

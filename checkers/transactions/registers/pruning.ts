@@ -18,7 +18,7 @@ const MAX_PAIR_DISTANCE = 50_000;
 
 /** Orders the chain that starts at each initial version before all other chains of its key. */
 export function orderInitialChains(constraints: Constraints, budget: Budget): void {
-  for (const [key, heads] of constraints.history.chains.ofKey.entries()) {
+  for (const [key, heads] of constraints.history.chains.headsByKey.entries()) {
     for (const head of heads) {
       const edges = constraints.graph.edges;
       constraints.orderRestOfChain(key, head);
@@ -34,7 +34,7 @@ export function sortedChains(
   positions: Int32Array,
   key: number,
 ): readonly number[] {
-  const heads = constraints.history.chains.ofKey[key]!;
+  const heads = constraints.history.chains.headsByKey[key]!;
   if (heads.length < 2) return heads;
   return heads.toSorted((a, b) => positions[constraints.commitOf(a)]! - positions[constraints.commitOf(b)]!);
 }
@@ -89,7 +89,7 @@ export function pruneRound(
     pairs.push(distance);
     pairs.push(constraints.precedes(one, other) ? ALREADY_ORDERED : ask(one, other));
   };
-  for (let key = 0; key < chains.ofKey.length; key++) {
+  for (let key = 0; key < chains.headsByKey.length; key++) {
     const heads = sortedChains(constraints, positions, key);
     budget.spend(60 * heads.length);
     for (let at = heads.length - 2; at >= 0; at--) {

@@ -29,7 +29,7 @@ export class Reachability {
     this.#rows = new Int32Array(nodes.length + 1);
     this.#targets = new Int32Array(graph.edges);
     this.#labels = new Int32Array(nodes.length);
-    const rows = graph.rows();
+    const rows = graph.edgeOffsets();
     let count = 0;
     for (let position = 0; position < nodes.length; position++) {
       const node = nodes[position]!;
@@ -170,7 +170,7 @@ interface SourceBatch {
 export function sessionsOf({ history, versions, transactions }: Constraints): readonly (readonly number[])[] {
   const sessions = new Map<number, number[]>();
   for (let one = 0; one < transactions; one++) {
-    if (versions.live[one] !== 1) continue;
+    if (versions.tookEffect[one] !== 1) continue;
     const process = history.recording.processes.at(one);
     const session = sessions.get(process);
     if (session === undefined) sessions.set(process, [one]);

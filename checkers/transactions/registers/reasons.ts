@@ -76,7 +76,7 @@ function shortestPath(
   budget: Budget | undefined,
 ): readonly number[] | undefined {
   const { graph, positions } = constraints;
-  const rows = graph.rows();
+  const rows = graph.edgeOffsets();
   const kinds = visibleKinds(constraints);
   let end = 0;
   for (const target of wanted) end = Math.max(end, positions?.[target] ?? 0);

@@ -1,8 +1,8 @@
 import { expect, test } from 'vitest';
 import type { Json, Op } from '../../../history/op.ts';
-import { draws } from '../../../testing/same-draws.ts';
+import { caseCount } from '../../../testing/same-draws.ts';
 import { type Level, LEVELS } from '../levels.ts';
-import { compareWithBruteForce, differenceIn } from '../testing/compare.ts';
+import { compareWithBruteForce, describeFirstDifference } from '../testing/compare.ts';
 import { randomTransactions } from '../testing/random-transactions.ts';
 import { Transactions, type TransactionsDetails } from '../transactions.ts';
 
@@ -68,7 +68,7 @@ test('a history that mixes list and register transactions cannot be checked', ()
   expect(summary).toContain('on registers, and this one is on lists');
 });
 
-const HISTORY_COUNT = draws(4000, 133);
+const HISTORY_COUNT = caseCount(4000, 133);
 
 test(
   'the levels of random register histories equal those found by trying every schedule and write order',
@@ -78,7 +78,7 @@ test(
     for (let seed = 1; seed <= HISTORY_COUNT; seed++) {
       const ops = randomTransactions(seed, 'registers');
       const all = compareWithBruteForce(ops, 'registers');
-      expect(differenceIn(ops, all), `seed ${seed}`).toBeUndefined();
+      expect(describeFirstDifference(ops, all), `seed ${seed}`).toBeUndefined();
       for (const { level, holds, found } of all) {
         expect(found, `seed ${seed}`).not.toBe('undecided');
         seen.set(`${level} ${holds}`, (seen.get(`${level} ${holds}`) ?? 0) + 1);

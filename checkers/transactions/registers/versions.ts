@@ -33,9 +33,9 @@ export interface Versions {
   /** The initial version of key `k` is `all[k]`. */
   readonly all: readonly Version[];
   /** By key, without the initial version. */
-  readonly ofKey: readonly (readonly number[])[];
+  readonly byKey: readonly (readonly number[])[];
   /** By transaction: 1 if it committed, or if its outcome is unknown and a read may have returned one of its writes. */
-  readonly live: Uint8Array;
+  readonly tookEffect: Uint8Array;
   /** By transaction: the versions that it read from other transactions, and the versions that it wrote. */
   readonly read: readonly (readonly number[])[];
   readonly written: readonly (readonly number[])[];
@@ -96,8 +96,8 @@ class VersionIndexer {
     }
     return {
       all,
-      ofKey: this.#versionsByKey,
-      live: this.#isEffective,
+      byKey: this.#versionsByKey,
+      tookEffect: this.#isEffective,
       read,
       written,
       misreads,
@@ -148,7 +148,7 @@ class VersionIndexer {
       for (let step = firsts.at(reader); outcomes.at(reader) === OK && stepKeys.at(step) >= 0; step++) {
         const key = stepKeys.at(step);
         const value = stepValues.at(step);
-        const element = value >= 0 ? recording.canonical(value) : reads.at(-1 - value) - 1;
+        const element = value >= 0 ? recording.canonicalElement(value) : reads.at(-1 - value) - 1;
         const isFirst = accessedBy[key] !== reader;
         accessedBy[key] = reader;
         if (value >= 0 || isFirst) expected[key] = element;

@@ -43,9 +43,9 @@ export function deduceFromVisibility(
 
 /** Read atomic: a transaction sees the transactions that it read from. */
 function deduceFromReads(constraints: Constraints, budget: Budget): DeductionStatus {
-  const { all, ofKey, read, written } = constraints.versions;
-  const readBy = new Int32Array(ofKey.length).fill(-1);
-  const readVersion = new Int32Array(ofKey.length);
+  const { all, byKey, read, written } = constraints.versions;
+  const readBy = new Int32Array(byKey.length).fill(-1);
+  const readVersion = new Int32Array(byKey.length);
   const seenBy = new Int32Array(read.length).fill(-1);
   const indexes = new Map<number, ReadonlyMap<number, number>>();
   /**
@@ -92,9 +92,9 @@ interface ReadsByKey {
 }
 
 function observationsOf(constraints: Constraints, { positions }: NodeOrder, budget: Budget): ReadsByKey {
-  const { all, ofKey } = constraints.versions;
+  const { all, byKey } = constraints.versions;
   budget.spend(10 * all.length);
-  const rows = new Int32Array(ofKey.length + 1);
+  const rows = new Int32Array(byKey.length + 1);
   const [versions, writtenAt, readAt] = [new Integers(), new Integers(), new Integers()];
   const observe = (version: number, writer: number, node: number): void => {
     versions.push(version);
@@ -106,9 +106,9 @@ function observationsOf(constraints: Constraints, { positions }: NodeOrder, budg
     if (readers.length > 0) observe(version, writer, constraints.nodeAfterReaders(version));
     for (const updater of updaters) observe(version, writer, updater);
   };
-  for (let key = 0; key < ofKey.length; key++) {
+  for (let key = 0; key < byKey.length; key++) {
     add(key);
-    for (const version of ofKey[key]!) add(version);
+    for (const version of byKey[key]!) add(version);
     rows[key + 1] = versions.length;
   }
   return { rows, versions, writtenAt, readAt };
@@ -161,11 +161,11 @@ function deduceFromViolations(
   { rows, versions, writtenAt, readAt }: ReadsByKey,
   budget: Budget,
 ): DeductionStatus {
-  const { all, ofKey } = constraints.versions;
+  const { all, byKey } = constraints.versions;
   const positionOf = (version: number): number => positions[constraints.commitOf(version)]!;
   // For each reachability query: the version that was read, and the write that its reader may have seen.
   const [observed, seen] = [new Integers(), new Integers()];
-  for (const [key, unsorted] of ofKey.entries()) {
+  for (const [key, unsorted] of byKey.entries()) {
     budget.spend(20 * unsorted.length);
     const writes = unsorted.toSorted((a, b) => positionOf(a) - positionOf(b));
     const places = writes.map(positionOf);

@@ -50,7 +50,7 @@ export function isExecution(recording: Recording, events: Iterable<number>, orde
       const value = stepValues.at(step);
       if (value >= 0) {
         ownWriter[key] = one;
-        ownValues[key] = recording.canonical(value);
+        ownValues[key] = recording.canonicalElement(value);
       } else if (reads.at(-1 - value) - 1 !== (ownWriter[key] === one ? ownValues : values)[key])
         return false;
     }
@@ -65,7 +65,7 @@ export function isExecution(recording: Recording, events: Iterable<number>, orde
       if (stepValues.at(step) < 0) continue;
       if (writtenAt[key]! > beganAt[one]! && writtenAt[key] !== now) return false;
       writtenAt[key] = now;
-      values[key] = recording.canonical(stepValues.at(step));
+      values[key] = recording.canonicalElement(stepValues.at(step));
     }
     return true;
   };

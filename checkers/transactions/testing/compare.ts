@@ -41,7 +41,7 @@ export function compareWithBruteForce(
 }
 
 /** Describes the first disagreement, or returns undefined if there is none. */
-export function differenceIn(ops: readonly Op[], all: readonly Comparison[]): string | undefined {
+export function describeFirstDifference(ops: readonly Op[], all: readonly Comparison[]): string | undefined {
   const wrong = all.find(({ holds, found }) => found !== 'undecided' && holds !== (found === 'holds'));
   if (wrong === undefined) return undefined;
   const lines = ops.map(({ process, type, value }) => JSON.stringify([process, type, value]));

@@ -13,7 +13,7 @@ const VIOLATED_LEVEL: { readonly [isolation in TrafficSettings['isolation']]: Le
   'read-committed': 'read-atomic',
 };
 /** Large enough for each store to show its anomalies. */
-const HISTORY_SIZE = { transactions: 1000, hot: 5 };
+const HISTORY_SIZE = { transactions: 1000, activeKeys: 5 };
 
 /** Describes the first wrong verdict, or returns undefined if all are correct. */
 export function findWrongVerdict(seed: number): string | undefined {
@@ -23,7 +23,7 @@ export function findWrongVerdict(seed: number): string | undefined {
       Level | undefined,
     ][]) {
       const checker = new Transactions(isolation);
-      for (const op of simulate({ ...HISTORY_SIZE, on, isolation, seed })) checker.push(op);
+      for (const op of simulate({ ...HISTORY_SIZE, objectType: on, isolation, seed })) checker.push(op);
       const { summary, details } = checker.finish();
       // The checker documents this shape for its details.
       const { broken, undecided } = details as unknown as TransactionsDetails;

@@ -3,7 +3,7 @@
  * then checks stores of known isolation. Run with `HISTORIES=1000000 npm run soak`; the default is 100,000. Exits with
  * 1 at the first wrong verdict.
  */
-import { compareWithBruteForce, differenceIn } from './compare.ts';
+import { compareWithBruteForce, describeFirstDifference } from './compare.ts';
 import { randomTransactions } from './random-transactions.ts';
 import { findWrongVerdict } from './known.ts';
 
@@ -16,7 +16,7 @@ for (let at = 0; at < historyCount; at++) {
   // Brute force is slow for six transactions, so few histories are that long.
   const ops = randomTransactions(seed + at, on, at % 10 === 0 ? 6 : 4);
   const found = compareWithBruteForce(ops, on);
-  const wrong = differenceIn(ops, found);
+  const wrong = describeFirstDifference(ops, found);
   if (wrong !== undefined) exitWithError(`seed ${seed + at}, ${on}: ${wrong}`);
   undecidedCount += found.filter((one) => one.found === 'undecided').length;
 }

@@ -4,10 +4,10 @@ import type { Level } from '../levels.ts';
 
 export interface TrafficSettings {
   readonly transactions: number;
-  readonly on: 'lists' | 'registers';
+  readonly objectType: 'lists' | 'registers';
   readonly isolation: keyof typeof STORES_BY_LEVEL;
   /** The number of keys in use at one time. */
-  readonly hot?: number;
+  readonly activeKeys?: number;
   readonly seed?: number;
 }
 
@@ -68,9 +68,9 @@ interface OpenTransaction {
 
 export function simulate({
   transactions,
-  on,
+  objectType,
   isolation,
-  hot: hotKeys = 200,
+  activeKeys: hotKeys = 200,
   seed = 1,
 }: TrafficSettings): readonly Op[] {
   const draw = seededRandom(seed);
@@ -97,7 +97,7 @@ export function simulate({
         all.push(key);
         hot[at] = fresh();
       }
-      return [on === 'lists' ? 'append' : 'w', key.name, value];
+      return [objectType === 'lists' ? 'append' : 'w', key.name, value];
     });
     return { steps, keys, began: clock };
   };
@@ -119,7 +119,7 @@ export function simulate({
       // A transaction locks the keys that it writes. It sees its own writes and earlier commits.
       const upTo = store.readsOneSnapshot ? one : writes.includes(keys[at]!) ? now : look();
       const seen = values.filter((_, place) => commits[place]! <= upTo || commits[place] === clock);
-      return [f, name, on === 'lists' ? seen : (seen.at(-1) ?? null)];
+      return [f, name, objectType === 'lists' ? seen : (seen.at(-1) ?? null)];
     });
   };
   for (let begun = 0; begun < transactions || open.some((one) => one !== undefined);) {
@@ -137,7 +137,7 @@ export function simulate({
   }
   for (const { name, values } of [...all, ...hot]) {
     record(0, 'invoke', [['r', name, null]]);
-    record(0, 'ok', [['r', name, on === 'lists' ? values : (values.at(-1) ?? null)]]);
+    record(0, 'ok', [['r', name, objectType === 'lists' ? values : (values.at(-1) ?? null)]]);
   }
   return ops;
 }

@@ -6,7 +6,7 @@ import type { CheckRequest } from '../../judge/prepare.ts';
 import { printableLine } from '../../words/printable.ts';
 import { EXIT, worstExit, type ExitCode } from '../exit-codes.ts';
 import { printError, stderr, stdout } from '../output.ts';
-import { exitOf } from '../shared/verdict-exit.ts';
+import { exitCodeForVerdict } from '../shared/verdict-exit.ts';
 import { largerHeap } from './heap.ts';
 import { isUsageError, LocalChecks, type HistoryChecks } from './local.ts';
 import type { PartialReport } from './protocol.ts';
@@ -55,7 +55,9 @@ export async function check(paths: readonly string[], options: CheckCliOptions):
   if (options.witness !== undefined) writeKeys(options.witness, reports, 'valid');
   if (options.counterexample !== undefined) writeKeys(options.counterexample, reports, 'invalid');
   return worstExit(
-    reports.map(({ judged }) => exitOf({ ...judged, checks: judged.checks as readonly CheckResult[] })),
+    reports.map(({ judged }) =>
+      exitCodeForVerdict({ ...judged, checks: judged.checks as readonly CheckResult[] }),
+    ),
   );
 }
 

@@ -3,7 +3,7 @@ import { statSync } from 'node:fs';
 import { totalmem } from 'node:os';
 import { getHeapStatistics } from 'node:v8';
 import { clientReports } from '../../../history/client-reports.ts';
-import { historyIn } from '../../../history/find.ts';
+import { findHistoryInFolder } from '../../../history/find.ts';
 
 /** Worst-case heap bytes per byte of history, reached when there are few operations per key. */
 const HEAP_PER_HISTORY_BYTE = 5;
@@ -15,7 +15,7 @@ const MAX_MEMORY_SHARE = 0.75;
 /**
  * Returns the heap size in MB for a history of `bytes`, or undefined if the current limit suffices or cannot be raised.
  */
-export function heapFor(bytes: number, limit: number, memory: number): number | undefined {
+export function requiredHeapMb(bytes: number, limit: number, memory: number): number | undefined {
   const most = MAX_MEMORY_SHARE * memory;
   return HEAP_PER_HISTORY_BYTE * bytes > limit && most > 1.1 * limit ? Math.round(most / 2 ** 20) : undefined;
 }
@@ -29,13 +29,13 @@ export function largerHeap(files: readonly string[]): number | undefined {
   const bytes = files.reduce((most, file) => Math.max(most, sizeOf(file)), 0);
   // The container's memory limit. Without a limit, Node returns 0 or a value above the physical memory.
   const allowed = process.constrainedMemory() || Infinity;
-  return heapFor(bytes, getHeapStatistics().heap_size_limit, Math.min(totalmem(), allowed));
+  return requiredHeapMb(bytes, getHeapStatistics().heap_size_limit, Math.min(totalmem(), allowed));
 }
 
 function sizeOf(path: string): number {
   const found = statSync(path, { throwIfNoEntry: false });
   if (found?.isDirectory()) {
-    const history = historyIn(path);
+    const history = findHistoryInFolder(path);
     if (history === path) return clientReports(path).reduce((sum, part) => sum + sizeOf(part), 0);
     return history === undefined ? 0 : sizeOf(history);
   }

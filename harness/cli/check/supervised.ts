@@ -6,8 +6,8 @@
 import { statSync } from 'node:fs';
 import { getHeapStatistics, setFlagsFromString } from 'node:v8';
 import type { Worker } from 'node:worker_threads';
-import { historyAt } from '../../../history/find.ts';
-import { isReadOnce, keptCopy } from '../../../history/read-once.ts';
+import { resolveHistoryPath } from '../../../history/find.ts';
+import { isReadOnce, openKeptCopy } from '../../../history/read-once.ts';
 import { builtModule } from '../../built.ts';
 import { AmbiguousHistoryError } from '../../interpret/ambiguous-history-error.ts';
 import type { Progress } from '../../judge/check-progress.ts';
@@ -63,7 +63,7 @@ export class SupervisedChecks implements HistoryChecks {
 
   async #runTask(kind: CheckTask['kind'], path: string, spent: number): Promise<Report | undefined> {
     const { checkRequest } = this.#options;
-    const history = historyAt(path);
+    const history = resolveHistoryPath(path);
     const worker = (this.#worker ??= await this.#start());
     // The startup time of the process counts towards the first history's timeout, so that the command ends in time.
     if (this.#isFirstTask) spent += Math.min(performance.now(), MAX_START_MS, checkRequest.timeout / 4);
@@ -75,7 +75,7 @@ export class SupervisedChecks implements HistoryChecks {
     const known: CheckProgress = { partial: undefined, bytes: 0, lastRead: 0 };
     const work = async (): Promise<Report | undefined> => {
       const isStream = isReadOnce(history) && !statSync(history).isDirectory();
-      const copy = isStream ? { path: history, fd: await keptCopy(history, abort.signal) } : undefined;
+      const copy = isStream ? { path: history, fd: await openKeptCopy(history, abort.signal) } : undefined;
       const timeLeft = deadline && deadline - performance.now();
       worker.postMessage({ kind, path, copy, timeLeft, memory: this.#memoryLimit } satisfies CheckTask);
       return this.#awaitResult(worker, history, known);

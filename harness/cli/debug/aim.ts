@@ -14,7 +14,7 @@ import { readVerdict } from '../../store/read-verdict.ts';
 import { RunFolder } from '../../store/run-folder.ts';
 import { count, formatRunTime as timeText } from '../../words/text.ts';
 
-export interface AimOptions {
+export interface StopPointOptions {
   readonly node?: string;
   /** In ms. */
   readonly at?: number | 'start' | 'end';
@@ -23,7 +23,7 @@ export interface AimOptions {
   readonly program?: string;
 }
 
-export interface Aim {
+export interface StopPoint {
   readonly target: Target;
   readonly moment: Moment;
   /** Such as `the start of op 12, get k1`. */
@@ -32,12 +32,12 @@ export interface Aim {
   readonly seeksSignal?: boolean;
 }
 
-interface AimedPlace extends Omit<Aim, 'target'> {
+interface StopLocation extends Omit<StopPoint, 'target'> {
   readonly node?: string | undefined;
 }
 
 /** Throws `SetupError` if the options name something that the run does not have. */
-export function aimOf(recording: Recording, options: AimOptions): Aim {
+export function resolveStopPoint(recording: Recording, options: StopPointOptions): StopPoint {
   const { nodes, folder } = recording;
   const dump = readDumps(folder).findLast(({ node }) => (options.node ?? node) === node);
   if (nodes === undefined) {
@@ -46,13 +46,13 @@ export function aimOf(recording: Recording, options: AimOptions): Aim {
         `a seed of exec has no ${options.op === undefined ? 'nodes; --program selects a program' : 'operations; use --at or --step'}`,
       );
     return {
-      ...(askedPlace(recording, options) ?? { moment: START_MOMENT, about: 'the start' }),
+      ...(requestedLocation(recording, options) ?? { moment: START_MOMENT, about: 'the start' }),
       target: { program: options.program ?? dump?.executable },
     };
   }
-  const asked = askedPlace(recording, options);
-  const failure = (): AimedPlace | undefined =>
-    dump === undefined ? failingOperation(folder) : dumpPlace(dump);
+  const asked = requestedLocation(recording, options);
+  const failure = (): StopLocation | undefined =>
+    dump === undefined ? failingOperation(folder) : dumpLocation(dump);
   const place = asked ??
     failure() ?? { moment: { time: 0 }, about: 'the start, since no operation has failed' };
   const known = (name: string | undefined): string | undefined => nodes.find((each) => each === name);
@@ -69,9 +69,12 @@ export function aimOf(recording: Recording, options: AimOptions): Aim {
   };
 }
 
-function askedPlace({ folder, summary }: Recording, { at, step, op }: AimOptions): AimedPlace | undefined {
+function requestedLocation(
+  { folder, summary }: Recording,
+  { at, step, op }: StopPointOptions,
+): StopLocation | undefined {
   if (op !== undefined) {
-    const place = operationAt(folder, ({ index }) => index === op);
+    const place = findOperationLocation(folder, ({ index }) => index === op);
     if (place === undefined) throw new SetupError(`the run has no op ${op}`);
     return place;
   }
@@ -87,7 +90,7 @@ function askedPlace({ folder, summary }: Recording, { at, step, op }: AimOptions
   return { moment: { time: at }, about: timeText(at) };
 }
 
-function dumpPlace({ cause, node, step, signal }: Dump): AimedPlace {
+function dumpLocation({ cause, node, step, signal }: Dump): StopLocation {
   return {
     node,
     moment: cause === 'spin' ? AT_END : { step },
@@ -96,31 +99,31 @@ function dumpPlace({ cause, node, step, signal }: Dump): AimedPlace {
   };
 }
 
-function failingOperation(folder: string): AimedPlace | undefined {
+function failingOperation(folder: string): StopLocation | undefined {
   const read = readVerdict(new RunFolder(folder).verdict);
   if (!('verdict' in read) || read.verdict.verdict === 'valid') return undefined;
   const { checks, explanation, seen } = read.verdict;
   const { indexes, values } = evidenceOf(checks, explanation);
   const index = indexes[0] ?? seen?.index;
-  return operationAt(folder, (op) =>
+  return findOperationLocation(folder, (op) =>
     index === undefined ? isClientOp(op) && values.includes(JSON.stringify(op.value)) : op.index === index,
   );
 }
 
 /** Returns the start of the first operation that has a wanted invocation or completion. */
-function operationAt(folder: string, isWanted: (op: Op) => boolean): AimedPlace | undefined {
+function findOperationLocation(folder: string, isWanted: (op: Op) => boolean): StopLocation | undefined {
   const open = new Map<Op['process'], Op>();
   let first: Op | undefined;
   for (const op of readHistory(new RunFolder(folder).history)) {
     if (first === undefined && isWanted(op)) first = op.type === 'invoke' ? op : (open.get(op.process) ?? op);
     if (op.type === 'invoke') open.set(op.process, op);
-    else if (op.process === first?.process) return operationPlace(first, op);
+    else if (op.process === first?.process) return operationLocation(first, op);
     else open.delete(op.process);
   }
-  return first && operationPlace(first, first);
+  return first && operationLocation(first, first);
 }
 
-function operationPlace({ index, time, f, key, node }: Op, completion: Op): AimedPlace {
+function operationLocation({ index, time, f, key, node }: Op, completion: Op): StopLocation {
   const about = `the start of op ${index} (${key === undefined ? f : `${f} ${key}`}) at ${timeText(time / 1e6)}`;
   return { moment: { time: time / 1e6 }, about, node: completion.node ?? node };
 }

@@ -14,10 +14,10 @@ import { EXIT, type ExitCode } from '../exit-codes.ts';
 import { stderr } from '../output.ts';
 import { comparisonLines } from '../shared/comparison-lines.ts';
 import { openRecording } from '../shared/traced-recording.ts';
-import { aimOf, type Aim, type AimOptions } from './aim.ts';
+import { resolveStopPoint, type StopPoint, type StopPointOptions } from './aim.ts';
 import { gdbSettings, runGdb, symbolCommands } from './gdb-process.ts';
 
-export interface DebugOptions extends AimOptions {
+export interface DebugOptions extends StopPointOptions {
   readonly listen?: string | true;
 }
 
@@ -39,7 +39,7 @@ export async function debug(
   try {
     recording = await openRecording(path, scratch.runs);
     if (recording === undefined) return EXIT.usage;
-    const aim = aimOf(recording, options);
+    const aim = resolveStopPoint(recording, options);
     const socket = typeof options.listen === 'string' ? options.listen : join(scratch.sockets, 'gdb');
     const session = new Session(recording, aim.target, scratch.sockets);
     return await runSession(session, aim, socket, options.listen === undefined ? gdbArguments : undefined);
@@ -52,7 +52,7 @@ export async function debug(
 /** Without `gdbArguments`, waits for another debugger. */
 async function runSession(
   session: Session,
-  aim: Aim,
+  aim: StopPoint,
   socket: string,
   gdbArguments: readonly string[] | undefined,
 ): Promise<ExitCode> {
@@ -69,7 +69,7 @@ async function runSession(
   };
   for (const name of SIGNALS) process.on(name, onSignal);
   try {
-    await runToAim(session, aim);
+    await runToStopPoint(session, aim);
     const commands = [`target remote ${resolve(socket)}`, ...(await symbolCommands(session))];
     if (gdbArguments === undefined)
       stderr.lines(['waiting for a debugger; in gdb:', ...commands.map((command) => `  ${command}`)]);
@@ -119,7 +119,10 @@ async function listen(path: string): Promise<Server> {
   return server;
 }
 
-async function runToAim(session: Session, { target, moment, about, seeksSignal }: Aim): Promise<void> {
+async function runToStopPoint(
+  session: Session,
+  { target, moment, about, seeksSignal }: StopPoint,
+): Promise<void> {
   stderr.line(printableLine(`replaying to ${about}`));
   const failure = await session.open(moment).then(
     () => undefined,

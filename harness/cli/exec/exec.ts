@@ -34,7 +34,7 @@ import {
   crashNotes,
   decisiveSeeds,
   MAX_LISTED_SEEDS,
-  singleLines,
+  perSeedLines,
   skipNotes,
   type SeedResult,
 } from './summary.ts';
@@ -109,7 +109,7 @@ async function runAndReport(context: Context, options: ExecOptions): Promise<Exi
     outputOf: ({ seed }) => results.find((run) => run.seed === seed)!.output!,
     repeatOf: ({ seed }) => repeatCommand(head, seed, options, EXEC_DEFAULTS, ['--', ...argv]),
   };
-  output.lines((isCampaign ? campaignLines : singleLines)(results, campaign, subject));
+  output.lines((isCampaign ? campaignLines : perSeedLines)(results, campaign, subject));
   const [first] = decisiveSeeds(results, campaign);
   const stacks = first && (await showStacks(dirname(first.output!), options));
   const shrunk = first && (await explainSeedHolds(first, subject, context, options));

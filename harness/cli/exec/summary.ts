@@ -29,7 +29,7 @@ export function decisiveSeeds(
       );
 }
 
-export function singleLines(
+export function perSeedLines(
   results: readonly SeedResult[],
   campaign: Campaign<CommandRun>,
   subject: TestSubject,

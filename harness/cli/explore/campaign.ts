@@ -13,7 +13,7 @@ import { withContinueOnViolation } from '../shared/known-findings.ts';
 import { whyUnwritable } from '../shared/reporters.ts';
 import { checkSharedSeed } from '../options/shard-option.ts';
 import { printError } from '../output.ts';
-import { loadOnBestHost, preferringLockstep, type HostedPlan } from '../shared/load-on-host.ts';
+import { loadOnBestHost, withLockstepPreferred, type HostedPlan } from '../shared/load-on-host.ts';
 import { fileOfPlan } from '../shared/plans.ts';
 import { DEFAULTS, type ExploreCliOptions } from './options.ts';
 import { whyNoTrend } from './trend.ts';
@@ -43,7 +43,7 @@ export async function loadCampaign(
   if (file === undefined) return undefined;
   const set = [...(options.set ?? []), ...(options.coverage === false ? ['explore.coverage=false'] : [])];
   const given = overridesOf({ ...options, set });
-  const overrides = await preferringLockstep(
+  const overrides = await withLockstepPreferred(
     file,
     options.known === undefined ? given : withContinueOnViolation(given),
   );

@@ -38,7 +38,7 @@ function createProgressView(
     at(ms) {
       now = ms;
       text = '';
-      progress.tell(explorationResult);
+      progress.update(explorationResult);
       return text;
     },
     clear() {

@@ -8,7 +8,7 @@ export interface ExploreProgress {
   /**
    * Updates the progress line. `explored` is undefined until the first seed finishes; `more` is appended to the line.
    */
-  tell(explored: ExplorationResult | undefined, more?: string): void;
+  update(explored: ExplorationResult | undefined, more?: string): void;
   /** Erases the progress line. Call this before printing anything else. */
   clear(): void;
 }
@@ -26,7 +26,7 @@ export function exploreProgress(
 ): ExploreProgress {
   const status = statusLine(terminal, { ...options, logEveryMs: LOG_EVERY_MS });
   return {
-    tell: (explored, more) =>
+    update: (explored, more) =>
       status.show((elapsed) => {
         const known = explored === undefined ? '0 seeds' : progressText(explored, earlier + elapsed);
         return more === undefined ? known : `${known} · ${more}`;

@@ -102,7 +102,7 @@ export async function exploreFile(
     const surveyResult = options.moments
       ? await survey(campaign, executor.trial, options, { signal, write })
       : undefined;
-    const { explored, elapsed, peakMemory } = await exploreWith(executor, campaign, options, {
+    const { explored, elapsed, peakMemory } = await exploreWithExecutor(executor, campaign, options, {
       signal,
       surveyResult,
       onFallback: ({ host, why }) => {
@@ -118,7 +118,7 @@ export async function exploreFile(
           ),
         ),
       reportProgress: (known) => {
-        progress.tell(known, workerStatus());
+        progress.update(known, workerStatus());
         if (known === undefined) return;
         if (options.keepGoing) tellFailures(known.failures);
         tellKnown(known.known);
@@ -225,7 +225,7 @@ interface ExploreCallbacks extends Required<
   readonly reportProgress: (known: ExplorationResult | undefined) => void;
 }
 
-async function exploreWith(
+async function exploreWithExecutor(
   { runner, jobs, lag, withdraw }: Executor,
   { plan, space, trial, catalogue, seeds, known }: Campaign,
   options: ExploreCliOptions,

@@ -9,7 +9,7 @@ import { campaignCases } from '../../explore/report-cases.ts';
 import { explorationReportSchema } from '../../explore/report-schema.ts';
 import { reportOf } from '../../explore/report.ts';
 import { buildSpace, type Space } from '../../explore/space.ts';
-import { isRed } from '../../report/test-case.ts';
+import { isFailingStatus } from '../../report/test-case.ts';
 import { exploreExit } from './explore-exit.ts';
 
 const WRONG_RESULT_SIGNATURES = ['set: lost element', 'set: phantom element', 'linearizable: stale read'];
@@ -127,7 +127,7 @@ test('a campaign passes if and only if every finding is known and enough seeds a
       const passes = shouldPass(seeds, known, percent);
       outcomes.add(passes);
       expect(exploreExit(merged) === 0).toBe(passes);
-      expect(campaignCases(merged, undefined).some(({ standing }) => isRed(standing))).toBe(!passes);
+      expect(campaignCases(merged, undefined).some(({ status }) => isFailingStatus(status))).toBe(!passes);
     }),
     { numRuns: 400 },
   );

@@ -107,7 +107,7 @@ async function runAll(
     unit: 'run',
     known,
     signal,
-    onRun(run, { fresh, print }) {
+    onRun(run, { newFindings, print }) {
       const { test, seed, status } = run;
       const now = kept.recurrence(run);
       if (now !== undefined) earlierFailures.push({ test, seed, now });
@@ -116,7 +116,7 @@ async function runAll(
         skips.set(skip.test, { ...skip, runs: (skips.get(skip.test)?.runs ?? 0) + 1 });
       if (options.showsOutput) print().program(run.output);
       else
-        for (const finding of fresh)
+        for (const finding of newFindings)
           print().line(`seed ${seed} fails ${finding.test}: ${findingText(finding)}`);
     },
   });

@@ -24,7 +24,7 @@ import { toAnsi } from '../../tui/theme.ts';
 import { BadFilterError } from './inspect-filter.ts';
 import { printError, stderr, stdout } from '../output.ts';
 import { count } from '../../words/text.ts';
-import { shorterThan } from '../../report/shorter.ts';
+import { truncatedHistoryWarning } from '../../report/shorter.ts';
 import { verdictLines } from '../../report/terminal/verdict.ts';
 import { readStatements, findStatementsFile } from '../../store/statements.ts';
 import { answerText, statementLine } from '../../words/statements.ts';
@@ -66,7 +66,7 @@ export function printRuns(root: string, json: boolean): void {
 export async function printRun(run: Run, json: boolean): Promise<void> {
   if (run.folder === undefined) await run.judge();
   const answer = await describeRun(run);
-  const shorter = run.verdict && shorterThan(run.verdict, answer.counts.invoke);
+  const shorter = run.verdict && truncatedHistoryWarning(run.verdict, answer.counts.invoke);
   if (shorter !== undefined) printError(`${answer.history}: ${shorter}`);
   if (json) stdout.json(answer);
   else if (run.verdict !== undefined && run.folder !== undefined) {
@@ -90,7 +90,7 @@ export async function printOps(run: Run, filter: string, json: boolean): Promise
   };
   let matches = 0;
   await matchingRows(run, terms, (row, at) => {
-    if (stdout.isLeft) return 'stop';
+    if (stdout.isPipeClosed) return 'stop';
     matches++;
     rows.push({ row, at });
     if (rows.length === BATCH_ROWS) flush();

@@ -1,7 +1,7 @@
 /** Implements `faultline inspect`: opens the interactive inspector on a terminal, and otherwise prints text or JSON. */
 import { existsSync, statSync } from 'node:fs';
 import { join } from 'node:path';
-import { historyIn } from '../../../history/find.ts';
+import { findHistoryInFolder } from '../../../history/find.ts';
 import { HistoryFormatError } from '../../../history/reader.ts';
 import type { UserOptions } from '../../judge/interpretation.ts';
 import { openInspector } from '../../tui/inspect/open.ts';
@@ -14,7 +14,7 @@ import { RunsPane } from '../../tui/inspect/runs-pane.ts';
 import { EXIT, type ExitCode } from '../exit-codes.ts';
 import { BadFilterError, filterText, type FilterOptions } from './inspect-filter.ts';
 import { printComparison, printMessages, printOps, printRun, printRuns } from './inspect-print.ts';
-import { asArguments } from '../options/interpretation-options.ts';
+import { toCheckArguments } from '../options/interpretation-options.ts';
 import { stderr, stdout } from '../output.ts';
 
 export interface InspectCliOptions extends FilterOptions, Omit<UserOptions, 'key'> {
@@ -56,10 +56,10 @@ async function printInspection(
 ): Promise<void> {
   const asked = path ?? out;
   const wantsOps = ops || filter !== '';
-  if (diff !== undefined) return printComparison(openRun(runAt(path, out)), openRun(diff), json);
-  if (messages !== undefined) return printMessages(openRun(runAt(path, out)), messages, json);
+  if (diff !== undefined) return printComparison(openRun(runPathOrLatest(path, out)), openRun(diff), json);
+  if (messages !== undefined) return printMessages(openRun(runPathOrLatest(path, out)), messages, json);
   if (!wantsOps && (path === undefined || isFolderOfRuns(asked))) return printRuns(asked, json);
-  const run = openRun(runAt(path, out), checkArguments(options));
+  const run = openRun(runPathOrLatest(path, out), checkArguments(options));
   return wantsOps ? printOps(run, filter, json) : printRun(run, json);
 }
 
@@ -69,8 +69,8 @@ function firstPane(
   { out, diff, ...options }: InspectCliOptions,
   host: PaneHost,
 ): Pane {
-  if (diff !== undefined) return new ComparePane(openRun(runAt(path, out)), openRun(diff), host);
-  const asked = filter === '' ? (path ?? out) : runAt(path, out);
+  if (diff !== undefined) return new ComparePane(openRun(runPathOrLatest(path, out)), openRun(diff), host);
+  const asked = filter === '' ? (path ?? out) : runPathOrLatest(path, out);
   // With no argument, show the run list even if it is empty. An explicit path must exist.
   if (!isFolderOfRuns(asked) && (path !== undefined || filter !== ''))
     return new RunPane(openRun(asked, checkArguments(options)), host, filter);
@@ -83,16 +83,16 @@ function firstPane(
 /** Returns the arguments for `check`. In `inspect`, `--key` is a filter, so `check --key` is spelled `--keys`. */
 function checkArguments({ keys, ...options }: Omit<InspectCliOptions, 'out'>): readonly string[] {
   const { key: _, ...userOptions } = options;
-  return asArguments({ ...userOptions, ...(keys !== undefined && { key: keys }) });
+  return toCheckArguments({ ...userOptions, ...(keys !== undefined && { key: keys }) });
 }
 
 /** Defaults to the latest run. */
-function runAt(path: string | undefined, out: string): string {
+function runPathOrLatest(path: string | undefined, out: string): string {
   return path ?? join(out, 'latest');
 }
 
 function isFolderOfRuns(path: string): boolean {
-  return existsSync(path) && statSync(path).isDirectory() && historyIn(path) === undefined;
+  return existsSync(path) && statSync(path).isDirectory() && findHistoryInFolder(path) === undefined;
 }
 
 function hasScreen(): boolean {

@@ -35,7 +35,7 @@ interface ListItem {
 }
 
 export async function list(what: Kind | undefined, options: ListCliOptions): Promise<ExitCode> {
-  const own = options.system === undefined ? undefined : await ownSystem(options.system);
+  const own = options.system === undefined ? undefined : await loadCustomSystem(options.system);
   if (own === 'none') return EXIT.usage;
   const all = await catalogue(own);
   const kinds = what === undefined ? KINDS.filter((kind) => kind !== 'statements') : [what];
@@ -55,7 +55,7 @@ export async function list(what: Kind | undefined, options: ListCliOptions): Pro
 }
 
 /** Loads a custom system. Prints an error and returns 'none' if it is invalid. */
-async function ownSystem(path: string): Promise<SystemTraits | 'none'> {
+async function loadCustomSystem(path: string): Promise<SystemTraits | 'none'> {
   try {
     const system = await loadSystem(absoluteSystem(`./${path}`.replace(/^\.\/(?=[./\\])/, ''), '.'));
     const wrong = systemProblemText(system);

@@ -118,7 +118,7 @@ Examples:
       }
       if (!isGiven('bin')) command.error("error: required option '--bin <path>' not specified");
       if (isGiven('port')) command.error('error: --port applies only to `serve`');
-      const options = { ...given, ...challengeIn(given, command) };
+      const options = { ...given, ...challengeOptions(given, command) };
       const ignored = ignoredOption(options, isGiven);
       if (ignored !== undefined) command.error(`error: ${ignored}`);
       const { maelstrom } = await import('./maelstrom.ts');
@@ -132,7 +132,7 @@ interface GivenOptions extends MaelstromCliOptions {
 }
 
 /** Returns the options of the challenge, except those given explicitly on the command line. */
-function challengeIn({ challenge }: GivenOptions, command: Command): Partial<MaelstromCliOptions> {
+function challengeOptions({ challenge }: GivenOptions, command: Command): Partial<MaelstromCliOptions> {
   if (challenge === undefined) return {};
   const options = Object.entries(CHALLENGES[challenge]!);
   return Object.fromEntries(options.filter(([name]) => command.getOptionValueSource(name) !== 'cli'));

@@ -45,7 +45,7 @@ export function planOf(options: MaelstromOptions, args: readonly string[]): obje
   const names =
     options.nodes?.trim().split(/\s*,\s*/) ?? (nodeCount === undefined ? DEFAULT_NODE_NAMES : undefined);
   const count = names?.length ?? nodeCount!;
-  const clients = clientsIn(options.concurrency, count);
+  const clients = parseClientCount(options.concurrency, count);
   const keys = keyCount ?? keysFor(workload, clients / count);
   const timeout = workload === 'lin-kv' ? Math.max(10 * latency, 1000) : CLIENT_TIMEOUT_MS;
   return {
@@ -69,7 +69,9 @@ export function planOf(options: MaelstromOptions, args: readonly string[]): obje
     nemesis: (options.nemesis ?? '').split(/[\s,]+/).flatMap((fault) => nemesisOf(fault, options)),
     time: `${timeLimit}s`,
     settle: `${options.settle}s`,
-    ...(options.consistencyModels !== undefined && { isolation: isolationIn(options.consistencyModels) }),
+    ...(options.consistencyModels !== undefined && {
+      isolation: strongestIsolation(options.consistencyModels),
+    }),
     require: {
       ...options.goals,
       ...(options.availability !== undefined && { availability: options.availability }),
@@ -95,7 +97,7 @@ const LEVEL_NAMES: { readonly [name: string]: string } = {
 };
 
 /** Returns the strongest of the listed levels. Invalid input is passed through, so that plan validation reports it. */
-function isolationIn(models: string): string {
+function strongestIsolation(models: string): string {
   const names = models.split(/[\s,]+/).filter((name) => name !== '');
   const asked = names.map((name) => LEVEL_NAMES[name] ?? name);
   const levels = LEVELS.filter((level) => asked.includes(level));
@@ -125,7 +127,7 @@ function nemesisOf(fault: string, { nemesisInterval, timeLimit }: MaelstromOptio
   return [{ ...entry, after: `${interval}ms`, every: `${2 * interval}ms`, for: `${interval}ms` }];
 }
 
-function clientsIn(concurrency: string, nodes: number): number {
+function parseClientCount(concurrency: string, nodes: number): number {
   const each = Number.parseInt(concurrency, 10);
   return concurrency.endsWith('n') ? each * nodes : each;
 }

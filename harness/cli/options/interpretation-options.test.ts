@@ -1,7 +1,7 @@
 import { Command } from 'commander';
 import { expect, test } from 'vitest';
 import { interpretationNames } from './interpretation-names.ts';
-import { asArguments, withInterpretationOptions } from './interpretation-options.ts';
+import { toCheckArguments, withInterpretationOptions } from './interpretation-options.ts';
 
 test('every option that affects how a history is read is repeated in the suggested command', () => {
   const typed = [
@@ -24,7 +24,7 @@ test('every option that affects how a history is read is repeated in the suggest
     from: 'user',
   });
   const again = withInterpretationOptions(new Command(), interpretationNames).parse(
-    [...asArguments(command.opts())],
+    [...toCheckArguments(command.opts())],
     {
       from: 'user',
     },

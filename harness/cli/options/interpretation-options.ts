@@ -17,7 +17,7 @@ export interface InterpretationNames {
 }
 
 /** Converts the options back to command-line arguments for `check`. */
-export function asArguments(userOptions: UserOptions): readonly string[] {
+export function toCheckArguments(userOptions: UserOptions): readonly string[] {
   const { init, map, ...words } = userOptions;
   const named: { readonly [option: string]: string | undefined } = {
     '--checker': words.checker,

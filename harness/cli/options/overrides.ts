@@ -78,7 +78,7 @@ export function overridesOf({ set, seed, time, host, bin, cpus, holds, holdsIn }
 }
 
 /** Formats the overrides, except the seed, as shell arguments. Each has a leading space. */
-export function overrideWords(options: OverrideOptions): string {
+export function formatOverrideArguments(options: OverrideOptions): string {
   const words = (options.set ?? []).map((set) => ` --set ${shellWord(set)}`);
   if (options.time !== undefined) words.push(` --time ${shellWord(options.time)}`);
   if (options.host !== undefined) words.push(` --host ${options.host}`);

@@ -21,14 +21,14 @@ export function replayCommand(): Command {
     .option(
       '-n, --times <count>',
       'replay this many times and report how often the violation occurred',
-      countOf,
+      parseCount,
     )
     .addOption(
       new Option(
         '--nearby <count>',
         'after a fix: try this many seeds that keep the start of the run and vary the rest',
       )
-        .argParser(countOf)
+        .argParser(parseCount)
         .conflicts('times'),
     )
     .option(
@@ -78,7 +78,7 @@ Examples:
     });
 }
 
-function countOf(text: string): number {
+function parseCount(text: string): number {
   const times = Number(text);
   if (!Number.isInteger(times) || times < 1 || times > MAX_REPETITIONS) {
     throw new InvalidArgumentError(`expected an integer from 1 to ${MAX_REPETITIONS}`);

@@ -77,7 +77,9 @@ export async function replaySeed(opened: OpenedCommand, options: ExactOptions): 
   const lines = [
     `seed ${command.seed} ${status === 'unknown' ? 'is unknown' : status}: ${elideMiddle(reason)} · ${relative(process.cwd(), run.folder)}`,
     ...(identical || changed.length === 0 ? comparisonLines(schedule, 'the recording') : []),
-    ...(identical ? ['identical, byte for byte'] : comparisonResultLines(aftermath, known, options.words)),
+    ...(identical
+      ? ['identical, byte for byte']
+      : comparisonResultLines(aftermath, known, options.replayArguments)),
   ];
   lines.forEach((line) => write(line));
   return identical ? EXIT.met : EXIT.unknown;

@@ -30,7 +30,7 @@ export interface ExactOptions extends VerboseOptions {
   readonly signal: AbortSignal;
   readonly write: (line: string) => void;
   /** The arguments of `replay` that name the run and its program. */
-  readonly words: readonly string[];
+  readonly replayArguments: readonly string[];
 }
 
 interface LineDifference {
@@ -119,7 +119,7 @@ export async function replayExactly(opened: OpenedPlan, options: ExactOptions): 
     return EXIT.met;
   }
   if (!hasChanged) for (const line of differenceLines(difference)) write(line);
-  for (const line of comparisonResultLines(aftermath, known, options.words)) write(line);
+  for (const line of comparisonResultLines(aftermath, known, options.replayArguments)) write(line);
   if (hasChanged) return EXIT.unknown;
   if (isPartial)
     write(

@@ -15,7 +15,7 @@ import { withFolderTracking } from '../failure.ts';
 import { stdout } from '../output.ts';
 import { plainPrinter } from '../shared/plain.ts';
 import type { ExactOptions } from './replay-exact.ts';
-import { exitOf } from '../shared/verdict-exit.ts';
+import { exitCodeForVerdict } from '../shared/verdict-exit.ts';
 
 export async function replayInLockstep(
   { path }: RunFolder,
@@ -40,10 +40,10 @@ export async function replayInLockstep(
   if (signal.aborted) return EXIT.interrupted;
   if (parting === undefined) {
     write('this run was recorded in lockstep, so it can be replayed message by message');
-    return exitOf(verdict);
+    return exitCodeForVerdict(verdict);
   }
   for (const line of firstDifferenceLines(parting)) write(line);
-  return parting.recorded === undefined && parting.now === undefined ? EXIT.met : exitOf(verdict);
+  return parting.recorded === undefined && parting.now === undefined ? EXIT.met : exitCodeForVerdict(verdict);
 }
 
 /** Returns whether the recorded run used lockstep mode. A real-time run has no message order to compare with. */

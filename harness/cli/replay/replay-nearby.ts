@@ -2,7 +2,7 @@
 import { rmSync } from 'node:fs';
 import { relative } from 'node:path';
 import { readHistory } from '../../../history/reader.ts';
-import { branched, type Branch } from '../../../nemesis/branching.ts';
+import { withBranch, type Branch } from '../../../nemesis/branching.ts';
 import { signatureOf, type Finding } from '../../findings/finding.ts';
 import { executionOf } from '../../hosts/execution.ts';
 import { keepTracers } from '../../hosts/lockstep/index.ts';
@@ -49,7 +49,7 @@ export function planNeighbourhood({ run, plan }: OpenedPlan, finding: Finding): 
     finding,
     end: executionOf(plan).isDeterministic ? (last?.time ?? 0) / 1e6 : 0,
     async run(branch, { out, signal }) {
-      const { folder, verdict } = await runPlan(branched(plan, branch), {
+      const { folder, verdict } = await runPlan(withBranch(plan, branch), {
         out,
         signal,
         isLatest: false,
@@ -70,7 +70,7 @@ export function seedNeighbourhood({ folder, command, summary }: OpenedCommand, f
     finding,
     end: summary.virtualMs,
     async run(branch, options) {
-      const nearby = { ...command, settings: branched(command.settings, branch) };
+      const nearby = { ...command, settings: withBranch(command.settings, branch) };
       const suffix = `nearby-${branch.seed}`;
       const run = await rerunSeed(
         { recording: folder, command: nearby, usesOwnVariables: true, suffix },

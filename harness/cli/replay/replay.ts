@@ -28,7 +28,7 @@ import { shellWord } from '../../words/shell-words.ts';
 import { replayInLockstep } from './replay-lockstep.ts';
 import { planNeighbourhood, replayNearby, seedNeighbourhood } from './replay-nearby.ts';
 import { replayTimes } from './replay-times.ts';
-import { exitOf } from '../shared/verdict-exit.ts';
+import { exitCodeForVerdict } from '../shared/verdict-exit.ts';
 import type { VerboseOptions } from '../options/verbose-option.ts';
 
 export interface ReplayCliOptions extends VerboseOptions, OpenOptions {
@@ -53,7 +53,7 @@ export async function replay(path: string, options: ReplayCliOptions): Promise<E
   const { out, verbose, nearby, bin } = options;
   const folder = relative(process.cwd(), 'run' in opened ? opened.run.path : opened.folder) || '.';
   const words = [folder, ...(bin === undefined ? [] : ['--bin', bin])];
-  const shared = { out, json: options.json === true, signal, write, verbose, words };
+  const shared = { out, json: options.json === true, signal, write, verbose, replayArguments: words };
   try {
     if (nearby === undefined)
       return await ('run' in opened ? replayPlan(opened, options, shared) : replaySeed(opened, shared));
@@ -92,7 +92,7 @@ function replayPlan(
 async function replayOnce(
   opened: OpenedPlan,
   schedule: readonly RecordedFault[] | undefined,
-  { out, json, signal, write, verbose, words }: ExactOptions,
+  { out, json, signal, write, verbose, replayArguments }: ExactOptions,
 ): Promise<ExitCode> {
   const outcome = await runPlan(opened.plan, {
     out,
@@ -105,6 +105,6 @@ async function replayOnce(
   if (json) stdout.json({ ...outcome, ...aftermath });
   if (signal.aborted) return EXIT.interrupted;
   if (aftermath.changed.length > 0)
-    for (const line of comparisonResultLines(aftermath, [], words)) write(line);
-  return exitOf(outcome.verdict);
+    for (const line of comparisonResultLines(aftermath, [], replayArguments)) write(line);
+  return exitCodeForVerdict(outcome.verdict);
 }

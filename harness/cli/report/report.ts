@@ -10,11 +10,11 @@ import { CHECK_MEMORY, CHECK_TIMEOUT_MS } from '../../judge/limits.ts';
 import { AmbiguousHistoryError } from '../../interpret/ambiguous-history-error.ts';
 import { reportOfHistory } from '../../report/history-report.ts';
 import { REPORT_FILE, savedLinks } from '../../report/html/links.ts';
-import { NoRunError, reportOf } from '../../report/run-report.ts';
+import { NoRunError, renderRunReport } from '../../report/run-report.ts';
 import { replaceFileAtomically } from '../../store/run-files.ts';
 import { findRunFolder, RunFolder } from '../../store/run-folder.ts';
 import { EXIT } from '../exit-codes.ts';
-import { asArguments } from '../options/interpretation-options.ts';
+import { toCheckArguments } from '../options/interpretation-options.ts';
 import { openInBrowser } from './open-in-browser.ts';
 import { printError, stderr, stdout } from '../output.ts';
 
@@ -30,7 +30,7 @@ export async function report(run: string, { out, open = false, ...said }: Report
     );
     return EXIT.usage;
   }
-  const typed = asArguments(said);
+  const typed = toCheckArguments(said);
   const campaign = run === '-' ? undefined : campaignFolderAt(run);
   if (campaign !== undefined && typed.length > 0) {
     printError(`${typed[0]} applies to a history, and ${run} is a campaign`);
@@ -59,7 +59,7 @@ export async function report(run: string, { out, open = false, ...said }: Report
 }
 
 async function writeRunReport(folder: RunFolder, out = join(folder.path, REPORT_FILE)): Promise<string> {
-  folder.write(out, await reportOf(folder, savedLinks(out)));
+  folder.write(out, await renderRunReport(folder, savedLinks(out)));
   return out;
 }
 

@@ -6,9 +6,9 @@ import { plainPrinter } from '../shared/plain.ts';
 import type { RunView, WriteLine } from './run-view.ts';
 import type { VerboseOptions } from '../options/verbose-option.ts';
 
-/** `turn` is the 1-based number of this run out of `turns`. */
+/** `runNumber` is the 1-based number of this run out of `runCount`. */
 export function dashboardView(
-  { turn, turns }: { readonly turn: number; readonly turns: number },
+  { runNumber, runCount }: { readonly runNumber: number; readonly runCount: number },
   write: WriteLine,
   format: VerboseOptions,
 ): RunView {
@@ -26,9 +26,9 @@ export function dashboardView(
       printableLine(`the dashboard failed, so output continues as plain text; please report this: ${reason}`),
     );
   };
-  // In raw mode the terminal does not turn Ctrl-C into SIGINT, so send the signal here.
+  // In raw mode the terminal does not runNumber Ctrl-C into SIGINT, so send the signal here.
   const onInterrupt = (): void => void process.kill(process.pid, 'SIGINT');
-  const { dashboard } = (open = openDashboard({ turn, turns, onInterrupt }, broken));
+  const { dashboard } = (open = openDashboard({ runNumber, runCount, onInterrupt }, broken));
   return {
     onEvent(event) {
       if (open === undefined) return print(event);
@@ -36,7 +36,7 @@ export function dashboardView(
       if (PRINTED_EVENTS.includes(event.kind)) kept.push(event);
     },
     live: dashboard.live,
-    say: (line) => (open === undefined ? write(line) : dashboard.addNote(line)),
+    showMessage: (line) => (open === undefined ? write(line) : dashboard.addNote(line)),
     close() {
       open?.close();
       open = undefined;

@@ -82,7 +82,7 @@ export async function runJob(
   const { exitCode, stdout, signal: killed } = await child;
   signal.removeEventListener('abort', end);
   const exit = Object.values(EXIT).find((code) => code === exitCode) ?? EXIT.harness;
-  const answer = answerOf(stdout);
+  const answer = parseAnswer(stdout);
   if (answer !== undefined) {
     const { folder, verdict, failure } = answer;
     return { folder, verdict, failure, exit };
@@ -100,7 +100,7 @@ export function endWithParent(): void {
   process.channel?.unref();
 }
 
-function answerOf(stdout: string): z.infer<typeof answerSchema> | undefined {
+function parseAnswer(stdout: string): z.infer<typeof answerSchema> | undefined {
   try {
     const read = answerSchema.safeParse(JSON.parse(stdout));
     return read.success ? read.data : undefined;

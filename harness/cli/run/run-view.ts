@@ -17,7 +17,7 @@ export interface RunView {
   /** Interactive controls for the run. Undefined without a dashboard. */
   readonly live: LiveControl | undefined;
   /** Shows a message while the run is in progress. */
-  say(line: string): void;
+  showMessage(line: string): void;
   /** Closes the view. Returns whether the user asked to inspect the run. */
   close(): boolean;
 }
@@ -42,7 +42,7 @@ export function isCi(env: NodeJS.ProcessEnv): boolean {
 
 /** A view that prints no events. The caller prints the outcome afterwards. */
 export function quietView(write: WriteLine): RunView {
-  return { onEvent: () => undefined, live: undefined, say: write, close: () => false };
+  return { onEvent: () => undefined, live: undefined, showMessage: write, close: () => false };
 }
 
 export function plainView(write: WriteLine, format: VerboseOptions): RunView {
@@ -58,7 +58,7 @@ export function plainView(write: WriteLine, format: VerboseOptions): RunView {
       progress.onEvent(event);
     },
     live: undefined,
-    say,
+    showMessage: say,
     close() {
       progress.clear();
       return false;

@@ -12,7 +12,7 @@ import { runPlan } from '../../runner/run.ts';
 import { EXIT, worstExit, type ExitCode } from '../exit-codes.ts';
 import { interruption } from '../interruption.ts';
 import { runInParallel } from './parallel.ts';
-import { overridesOf, overrideWords, type OverrideOptions } from '../options/overrides.ts';
+import { overridesOf, formatOverrideArguments, type OverrideOptions } from '../options/overrides.ts';
 import { printableLine } from '../../words/printable.ts';
 import { filesOfPlans, loadPlans, type LoadedPlan } from '../shared/plans.ts';
 import { humanOutput, printError, stderr, stdout } from '../output.ts';
@@ -26,7 +26,7 @@ import { report, whyUnwritable } from '../shared/reporters.ts';
 import { runCase } from '../../report/outcome.ts';
 import { canDashboard, isCi, plainView, quietView, type RunView } from './run-view.ts';
 import { outcomeLines, summaryLines, type PlanOutcome } from './summary.ts';
-import { exitOf } from '../shared/verdict-exit.ts';
+import { exitCodeForVerdict } from '../shared/verdict-exit.ts';
 import { fitsBudget, scheduleRuns, type ScheduledRun } from './turns.ts';
 import type { VerboseOptions } from '../options/verbose-option.ts';
 
@@ -68,7 +68,7 @@ export async function run(asked: readonly string[], options: RunCliOptions): Pro
 function unloadedPlanCase(file: string): TestCase {
   const headline = 'not run: a plan is missing or invalid';
   const failure = { ...NO_FAILURE, reasons: [headline], commands: [`faultline validate ${shellWord(file)}`] };
-  return { file, suite: file, name: file, standing: 'not run', headline, failure, seconds: 0 };
+  return { file, suite: file, name: file, status: 'not run', headline, failure, seconds: 0 };
 }
 
 /** Runs the plans, sequentially or in parallel, and prints their results. */
@@ -97,7 +97,7 @@ export async function runLoaded(plans: readonly LoadedPlan[], options: RunCliOpt
     for (const line of estimateNeeds(plan, availableResourcesAt(options.out))?.lines ?? [])
       stderr.line(`${file}: ${line}`);
   let view: RunView | undefined;
-  const interrupt = interruption((line) => (view ? view.say(line) : write(line)));
+  const interrupt = interruption((line) => (view ? view.showMessage(line) : write(line)));
 
   const started = new Date();
   const all = scheduleRuns(plans, options.repeat);
@@ -126,7 +126,7 @@ export async function runLoaded(plans: readonly LoadedPlan[], options: RunCliOpt
         return outcome;
       }
       if (turn !== turns[0]) write('');
-      const place = { turn: turns.indexOf(turn) + 1, turns: turns.length };
+      const place = { runNumber: turns.indexOf(turn) + 1, runCount: turns.length };
       const isLive = !options.plain && !options.json && canDashboard(turn.plan, process);
       view = isLive
         ? (await import('./dashboard-view.ts')).dashboardView(place, write, options)
@@ -195,11 +195,11 @@ async function runOne(
       reproduce: (folder) => [
         `faultline replay ${shellWord(relative(process.cwd(), folder) || '.')}`,
         options.again?.(plan.seed) ??
-          `faultline run ${shellWord(file)}${overrideWords(options)} --seed ${plan.seed}`,
+          `faultline run ${shellWord(file)}${formatOverrideArguments(options)} --seed ${plan.seed}`,
       ],
     });
-    if (view.close()) await inspectFinishedRun(folder, view.say);
-    const exit = exitOf(verdict);
+    if (view.close()) await inspectFinishedRun(folder, view.showMessage);
+    const exit = exitCodeForVerdict(verdict);
     return {
       ...of,
       folder: relative(process.cwd(), folder),

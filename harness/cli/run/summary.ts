@@ -1,7 +1,7 @@
 /** Formats the results of several runs: one line each and a total. */
 import chalk from 'chalk';
 import { headlineOf, runStatusOf, type ReportedRun } from '../../report/outcome.ts';
-import { isRed, type RunStatus } from '../../report/test-case.ts';
+import { isFailingStatus, type RunStatus } from '../../report/test-case.ts';
 import type { ExitCode } from '../exit-codes.ts';
 import { printableLine } from '../../words/printable.ts';
 import { verdictLines } from '../../report/terminal/verdict.ts';
@@ -41,7 +41,7 @@ export function summaryLines(outcomes: readonly PlanOutcome[], isTold = false): 
     isRepeated ? `${printableLine(plan)}, seed ${seed}` : printableLine(plan);
   const width = Math.max(...done.map((run) => nameOf(run).length));
   const rows = done
-    .filter((run) => !isTold || isRed(runStatusOf(run)))
+    .filter((run) => !isTold || isFailingStatus(runStatusOf(run)))
     .map((run) => {
       const said = run.verdict === undefined && run.wasRun ? 'internal error' : headlineOf(run);
       return `${OUTCOME_SYMBOLS[runStatusOf(run)]} ${nameOf(run).padEnd(width)}  ${printableLine(said)}`;

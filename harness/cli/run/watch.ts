@@ -70,12 +70,12 @@ function startRun(): WatchedRun {
 
 /** Resolves to the relative path of the first file that changes, or to undefined if `signal` is aborted. */
 async function nextChange(files: readonly string[], signal: AbortSignal): Promise<string | undefined> {
-  const before = new Map(files.map((file) => [file, stateOf(file)]));
+  const before = new Map(files.map((file) => [file, fileFingerprint(file)]));
   const watchers: FSWatcher[] = [];
   let timer: NodeJS.Timeout | undefined;
   const changed = await new Promise<string | undefined>((resolve) => {
     const look = (): void => {
-      const one = files.find((file) => stateOf(file) !== before.get(file));
+      const one = files.find((file) => fileFingerprint(file) !== before.get(file));
       if (one !== undefined) resolve(relative(process.cwd(), one));
     };
     // Watch directories rather than files, because editors save by replacing the file.
@@ -96,7 +96,7 @@ async function nextChange(files: readonly string[], signal: AbortSignal): Promis
 }
 
 /** Returns a fingerprint that changes whenever the file does. */
-function stateOf(file: string): string | undefined {
+function fileFingerprint(file: string): string | undefined {
   const found = statSync(file, { throwIfNoEntry: false });
   return found && `${found.mtimeMs} ${found.size} ${found.ino}`;
 }

@@ -1,7 +1,7 @@
 /** Finds the files that `--watch` monitors: the plans and the sources of their systems and workloads. */
 import { existsSync, readdirSync, statSync } from 'node:fs';
 import { dirname, extname, join, resolve } from 'node:path';
-import { basePlanFiles, draftOf, type Overrides } from '../../plan/index.ts';
+import { basePlanFiles, readRawSections, type Overrides } from '../../plan/index.ts';
 
 /** Directories of dependencies and generated files. */
 const NO_SOURCES = ['node_modules', 'results', '__pycache__'];
@@ -14,9 +14,12 @@ const MAX_DEPTH = 6;
  */
 export function watchedFiles(plans: readonly string[], overrides: Overrides): readonly string[] {
   const files = plans.flatMap((plan) => {
-    const texts = [...textsIn(draftOf(plan, overrides).system), ...workloadNameIn(plan, overrides)];
+    const texts = [
+      ...collectStrings(readRawSections(plan, overrides).system),
+      ...workloadNameIn(plan, overrides),
+    ];
     const named = texts.flatMap((text) => text.split(/\s+/));
-    const found = named.flatMap((word) => sourcesAt(word, dirname(plan)));
+    const found = named.flatMap((word) => findSourceFiles(word, dirname(plan)));
     return [...[plan, ...basePlanFiles(plan)].map((file) => resolve(file)), ...found];
   });
   return [...new Set(files)];
@@ -24,28 +27,30 @@ export function watchedFiles(plans: readonly string[], overrides: Overrides): re
 
 /** Only the `name` field of a workload can be a path. */
 function workloadNameIn(plan: string, overrides: Overrides): readonly string[] {
-  const workload = draftOf(plan, overrides).workload;
-  return textsIn(typeof workload === 'object' && workload !== null && 'name' in workload && workload.name);
+  const workload = readRawSections(plan, overrides).workload;
+  return collectStrings(
+    typeof workload === 'object' && workload !== null && 'name' in workload && workload.name,
+  );
 }
 
-function textsIn(value: unknown): readonly string[] {
+function collectStrings(value: unknown): readonly string[] {
   if (typeof value === 'string') return [value];
-  return typeof value === 'object' && value !== null ? Object.values(value).flatMap(textsIn) : [];
+  return typeof value === 'object' && value !== null ? Object.values(value).flatMap(collectStrings) : [];
 }
 
-function sourcesAt(word: string, folder: string): readonly string[] {
+function findSourceFiles(word: string, folder: string): readonly string[] {
   // A bare word names a built-in system or an installed program, not a file.
   if (!/[./]/.test(word) || /^[./]*$/.test(word) || word.length > 1000) return [];
   const path = resolve(folder, word);
   const kind = statSync(path, { throwIfNoEntry: false });
   if (kind?.isDirectory()) return filesBelow(path, () => true);
-  if (kind?.isFile() !== true) return moduleAt(path);
+  if (kind?.isFile() !== true) return resolveModuleFile(path);
   const ending = extname(path);
   return ending === '' ? [path] : filesBelow(dirname(path), (name) => extname(name) === ending);
 }
 
 /** A module path may omit its extension. */
-function moduleAt(path: string): readonly string[] {
+function resolveModuleFile(path: string): readonly string[] {
   const file = ['.js', '.mjs', '.ts'].map((ending) => path + ending).find((file) => existsSync(file));
   return file === undefined ? [] : filesBelow(dirname(file), (name) => extname(name) === extname(file));
 }

@@ -1,6 +1,6 @@
 /** Summarizes each run and campaign for the list of results. */
 import { campaignStatus } from '../../campaign-page/campaign-status.ts';
-import { isFinished, readCampaign, startOf } from '../../campaign-page/stored-campaign.ts';
+import { isFinished, readCampaign, parseStartTime } from '../../campaign-page/stored-campaign.ts';
 import { signatureOf } from '../../findings/finding.ts';
 import type { Links } from '../../report/html/links.ts';
 import type { ResultRow } from '../../report/html/results-page.ts';
@@ -9,9 +9,9 @@ import { NoRunError } from '../../report/run-report.ts';
 import { readVerdict } from '../../store/read-verdict.ts';
 import { RunFolder } from '../../store/run-folder.ts';
 import type { RunVerdict } from '../../store/verdict.ts';
-import type { RunPlace } from '../../tui/inspect/runs.ts';
+import type { RunLocation } from '../../tui/inspect/runs.ts';
 
-export function runRow({ path, name, started }: RunPlace, links: Links): ResultRow {
+export function runRow({ path, name, started }: RunLocation, links: Links): ResultRow {
   const row = { name, started, files: links.folder(path) };
   const read = readVerdict(new RunFolder(path).verdict);
   if (!('verdict' in read)) return { ...row, ...withoutResult(read.missing ? undefined : read.problem) };
@@ -21,7 +21,7 @@ export function runRow({ path, name, started }: RunPlace, links: Links): ResultR
 }
 
 export function campaignRow(path: string, name: string, page: string, links: Links): ResultRow {
-  const row = { name, started: startOf(path), files: links.folder(path) };
+  const row = { name, started: parseStartTime(path), files: links.folder(path) };
   try {
     const { report } = readCampaign(path);
     return {

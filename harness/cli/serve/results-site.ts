@@ -11,11 +11,11 @@ import { pageHtml } from '../../report/html/document.ts';
 import { fileList } from '../../report/html/files-section.ts';
 import { urlPath, type Links } from '../../report/html/links.ts';
 import { resultsPageHtml } from '../../report/html/results-page.ts';
-import { reportOf } from '../../report/run-report.ts';
+import { renderRunReport } from '../../report/run-report.ts';
 import { listFiles } from '../../store/folder-files.ts';
 import { isInside } from '../../store/run-files.ts';
 import { findRunFolder } from '../../store/run-folder.ts';
-import { findRuns, type RunPlace } from '../../tui/inspect/runs.ts';
+import { findRuns, type RunLocation } from '../../tui/inspect/runs.ts';
 import { campaignRow, runRow } from './result-rows.ts';
 
 export type SiteResource = { readonly page: string } | { readonly file: string };
@@ -24,7 +24,7 @@ export type SiteResource = { readonly page: string } | { readonly file: string }
 export class ResultsSite {
   readonly #resultsFolder: string;
   readonly #root: string;
-  readonly #runs: readonly RunPlace[];
+  readonly #runs: readonly RunLocation[];
   readonly #campaigns: readonly string[];
 
   readonly links: Links = {
@@ -52,7 +52,7 @@ export class ResultsSite {
       return { page: campaignPageHtml(readCampaign(path), this.links) };
     if (kind !== 'runs') return undefined;
     const folder = this.#runs.some((run) => run.path === path) ? findRunFolder(path) : undefined;
-    if (folder !== undefined) return { page: await reportOf(folder, this.links) };
+    if (folder !== undefined) return { page: await renderRunReport(folder, this.links) };
     // `/runs/RUN/NODE.log` is a short address of a node's log.
     const [, run, node] = /^(.+)\/([^/]+)\.log$/.exec(name) ?? [];
     return run === undefined

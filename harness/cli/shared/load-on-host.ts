@@ -60,7 +60,7 @@ export async function withLockstepMessages(
 }
 
 /** Adds lockstep mode to the overrides of a Maelstrom plan, unless the user has chosen or the tracer is unavailable. */
-export async function preferringLockstep(file: string, overrides: Overrides): Promise<Overrides> {
+export async function withLockstepPreferred(file: string, overrides: Overrides): Promise<Overrides> {
   if (overrides.host !== undefined) return overrides;
   const catalogue = await loadCatalogue([file], overrides);
   const result = loadPlan(file, overrides, catalogue);

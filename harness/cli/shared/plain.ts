@@ -59,7 +59,7 @@ export function plainPrinter(
         write(withTimestamp(event.ms, 'first operation answered'));
         return;
       case 'second':
-        write(withTimestamp(event.ms, secondText(event.second)));
+        write(withTimestamp(event.ms, formatSecondStats(event.second)));
         return;
       case 'fault': {
         const text = describeFault(event.op);
@@ -154,7 +154,7 @@ function runHeader(event: StartedEvent): readonly string[] {
   ];
 }
 
-function secondText({ ok, fail, info, p50, p99 }: SecondStats): string {
+function formatSecondStats({ ok, fail, info, p50, p99 }: SecondStats): string {
   const latency =
     p50 === undefined
       ? ''

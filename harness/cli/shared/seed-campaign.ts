@@ -30,7 +30,7 @@ export interface Campaign<Run extends SeedRun> extends Readonly<Counts> {
 interface RunEvent<Run extends SeedRun> {
   readonly result: Result;
   /** The run's findings that are not known and appear for the first time. */
-  readonly fresh: readonly Run['findings'][number][];
+  readonly newFindings: readonly Run['findings'][number][];
   readonly counts: Readonly<Counts>;
   /** Erases the status line, and returns the stream for text. */
   print(): Output;
@@ -73,7 +73,7 @@ export async function runCampaign<Run extends SeedRun>(
     signal,
     onRun(run, result, counts) {
       if (result === 'unknown' && run.seed < (unknown?.seed ?? Infinity)) unknown = run;
-      onRun(run, { result, fresh: groups.add(run), counts, print });
+      onRun(run, { result, newFindings: groups.add(run), counts, print });
       show(counts);
     },
   }).finally(status.clear);

@@ -135,7 +135,7 @@ function reportedCases(campaign: Campaign<SeedRun>, subject: TestSubject): reado
   const whole: ReportedCase = {
     ...place,
     name: `enough ${unit}s are conclusive`,
-    standing: problem === undefined ? 'met' : 'unknown',
+    status: problem === undefined ? 'met' : 'unknown',
     headline: problem ?? [`${count(passed)} of ${plural(runs, unit)} passed`, ...subject.notes].join('. '),
     failure: {
       ...NO_FAILURE,

@@ -14,7 +14,7 @@ interface VerdictWithFindings extends Partial<Pick<RunVerdict, 'findings' | 'exp
 }
 
 /** If the verdict is unknown because a checker threw, prints the error and returns its exit code. */
-export function exitOf(decided: VerdictWithFindings): ExitCode {
+export function exitCodeForVerdict(decided: VerdictWithFindings): ExitCode {
   const { verdict, checks, met = verdict === 'valid' } = decided;
   const failure = verdict === 'unknown' ? firstCheckCrash(checks) : undefined;
   if (failure !== undefined) {

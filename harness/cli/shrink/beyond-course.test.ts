@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
 import { buildSpace } from '../../explore/space.ts';
 import { formatProblems, loadCatalogue, loadPlan } from '../../plan/index.ts';
-import { beyondCourseLines } from './beyond-course.ts';
+import { nonCourseFaultLines } from './beyond-course.ts';
 
 async function loadPlanWith(protocol: string, fault: string) {
   const folder = mkdtempSync(join(tmpdir(), 'faultline-course-'));
@@ -37,7 +37,9 @@ test.each([
   "for the protocol %s with %s, shrink notes what the course's own tester would never do: %s",
   async (protocol, fault, note) => {
     const { plan } = await loadPlanWith(protocol, fault);
-    expect(beyondCourseLines(plan, true)).toEqual(note === undefined ? [] : [expect.stringContaining(note)]);
+    expect(nonCourseFaultLines(plan, true)).toEqual(
+      note === undefined ? [] : [expect.stringContaining(note)],
+    );
   },
 );
 

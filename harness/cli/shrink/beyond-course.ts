@@ -2,7 +2,7 @@
 import type { Plan } from '../../plan/index.ts';
 
 /** Returns a one-line note if a shrunk plan of lab code or Maelstrom nodes has faults that the course never injects. */
-export function beyondCourseLines(
+export function nonCourseFaultLines(
   { system, network, nemesis, schedule = [] }: Plan,
   isMinimal: boolean,
 ): readonly string[] {

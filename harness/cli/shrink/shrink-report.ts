@@ -10,7 +10,7 @@ import { count, milliseconds, plural } from '../../words/text.ts';
 import { verdictLines } from '../../report/terminal/verdict.ts';
 import type { RunVerdict } from '../../store/verdict.ts';
 import type { VerboseOptions } from '../options/verbose-option.ts';
-import { beyondCourseLines } from './beyond-course.ts';
+import { nonCourseFaultLines } from './beyond-course.ts';
 
 const COLUMNS = [
   'nodes',
@@ -60,7 +60,7 @@ export function shrinkLines(
     ...(verbose ? [effort, '', ...stepTable(report), ''] : []),
     ...planLines(plan, minimal),
     ...holdLines(report.held ?? [], minimal).map((line) => printableLine(line)),
-    ...beyondCourseLines(plan, minimal).map((line) => chalk.yellow(line)),
+    ...nonCourseFaultLines(plan, minimal).map((line) => chalk.yellow(line)),
     ...confirmationLines(report),
     '',
     ...verdictLines({ ...verdict, expect, met: verdict.met && expect === 'invalid' }, folder, { verbose }),

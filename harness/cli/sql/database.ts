@@ -61,7 +61,7 @@ async function planFromFile(path: string, options: OverrideOptions): Promise<Pla
 }
 
 /** Runs the task on the database. The result is undefined after Ctrl-C. */
-export async function performOn<Task extends SqlTask>(
+export async function runTaskOnDatabase<Task extends SqlTask>(
   plan: Plan,
   task: Task,
 ): Promise<TaskOutcome<SqlResults[Task['kind']]>> {

@@ -5,7 +5,7 @@ import { scriptLines } from '../../sql/script.ts';
 import { printableLine } from '../../words/printable.ts';
 import { EXIT, type ExitCode } from '../exit-codes.ts';
 import { stdout } from '../output.ts';
-import { performOn, planOfDatabase, type SqlCliOptions } from './database.ts';
+import { runTaskOnDatabase, planOfDatabase, type SqlCliOptions } from './database.ts';
 
 const CELL_SYMBOLS: { readonly [cell in ProbeResult]: string } = {
   prevented: '✓',
@@ -16,7 +16,7 @@ const CELL_SYMBOLS: { readonly [cell in ProbeResult]: string } = {
 export async function isolation(database: string, options: SqlCliOptions): Promise<ExitCode> {
   const plan = await planOfDatabase(database, options);
   if (plan === undefined) return EXIT.usage;
-  const { result: levels, release } = await performOn(plan, { kind: 'isolation' });
+  const { result: levels, release } = await runTaskOnDatabase(plan, { kind: 'isolation' });
   if (levels === undefined) return EXIT.interrupted;
   if (options.json) stdout.json({ release, levels });
   else stdout.lines([...(options.verbose ? levels.flatMap(scriptsOf) : []), ...tableLines(release, levels)]);

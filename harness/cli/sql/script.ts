@@ -13,7 +13,7 @@ import { printableLine } from '../../words/printable.ts';
 import { plural } from '../../words/text.ts';
 import { EXIT, type ExitCode } from '../exit-codes.ts';
 import { printError, stdout } from '../output.ts';
-import { performOn, planOfDatabase, type SqlCliOptions } from './database.ts';
+import { runTaskOnDatabase, planOfDatabase, type SqlCliOptions } from './database.ts';
 
 export async function script(database: string, file: string, options: SqlCliOptions): Promise<ExitCode> {
   let steps: readonly ScriptStep[];
@@ -34,7 +34,7 @@ export async function script(database: string, file: string, options: SqlCliOpti
   }
   const plan = await planOfDatabase(database, options);
   if (plan === undefined) return EXIT.usage;
-  const { result, release } = await performOn(plan, { kind: 'script', steps });
+  const { result, release } = await runTaskOnDatabase(plan, { kind: 'script', steps });
   if (result === undefined) return EXIT.interrupted;
   const compared = steps.map((step, at) => {
     // Match results to steps per session, because a session sends no more steps after one that gets no answer.

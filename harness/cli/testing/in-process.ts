@@ -22,12 +22,12 @@ let previousCommand: Promise<unknown> = Promise.resolve();
 
 /** Runs `faultline ARGS` in `cwd`. */
 export function faultlineIn(cwd: string, ...args: readonly string[]): Promise<CommandResult> {
-  const answer = previousCommand.then(() => answerOf(cwd, args));
+  const answer = previousCommand.then(() => runCommandInProcess(cwd, args));
   previousCommand = answer.catch(() => undefined);
   return answer;
 }
 
-async function answerOf(cwd: string, args: readonly string[]): Promise<CommandResult> {
+async function runCommandInProcess(cwd: string, args: readonly string[]): Promise<CommandResult> {
   const before = { cwd: process.cwd(), argv: process.argv, exitCode: process.exitCode };
   const stdout = captureWrites(process.stdout);
   const stderr = captureWrites(process.stderr);

@@ -31,7 +31,7 @@ createServer((request, response) => {
 }).listen(8080, ip);`;
 
 interface StoreOptions {
-  readonly isCareless?: boolean;
+  readonly isBuggy?: boolean;
   /** Fields that replace those of the plan and of its system. */
   readonly plan?: object;
   readonly system?: object;
@@ -39,13 +39,13 @@ interface StoreOptions {
 }
 
 /** Returns a function that runs `faultline` in the folder, which has `plan.yaml`. */
-export function smallStore({ isCareless = false, plan, system, files }: StoreOptions = {}) {
+export function smallStore({ isBuggy = false, plan, system, files }: StoreOptions = {}) {
   const folder = mkdtempSync(join(tmpdir(), 'faultline-store-'));
   onTestFinished(() => rmSync(folder, { recursive: true }));
   const whole = {
     system: {
       nodes: 1,
-      command: [process.execPath, join(folder, 'server.mjs'), '{ip}', isCareless ? 'careless' : 'careful'],
+      command: [process.execPath, join(folder, 'server.mjs'), '{ip}', isBuggy ? 'careless' : 'careful'],
       ready: { http: 'GET :8080/' },
       client: {
         http: 8080,

@@ -144,7 +144,7 @@ async function printEvents(
     if (batch.push(event) < LINES_PER_WRITE) continue;
     flush();
     await setImmediate();
-    if (stdout.isLeft || signal?.aborted === true) return;
+    if (stdout.isPipeClosed || signal?.aborted === true) return;
   }
   if (batch.length > 0) flush();
   if (shown === 0) stderr.line('no event matches');

@@ -103,7 +103,7 @@ async function explainFailure<Case extends Branchable>(
   humanOutput(json).lines([
     ...whyLines(result),
     savedLine(folder, path, result),
-    ...nextLines(folder, path, result),
+    ...nextStepLines(folder, path, result),
   ]);
   if (signal.aborted) return EXIT.interrupted;
   const isDecided =
@@ -112,7 +112,7 @@ async function explainFailure<Case extends Branchable>(
 }
 
 /** Returns the commands that show the interval in detail. */
-function nextLines(folder: string, path: string, { timeline }: Why): readonly string[] {
+function nextStepLines(folder: string, path: string, { timeline }: Why): readonly string[] {
   if (!timeline?.interval) return [];
   const { from, to } = timeline.interval;
   const [run, isTraced] = [shellWord(path), readSummary(folder) !== undefined];

@@ -1,5 +1,5 @@
 /** Explains a read of all accounts whose total is wrong. */
-import { counted } from '../../../checkers/listed.ts';
+import { formatCount } from '../../../checkers/listed.ts';
 import type { BankDetails } from '../../../checkers/objects/bank.ts';
 import type { CheckResult } from '../../../checkers/types.ts';
 import { memberOf } from '../../../history/json.ts';
@@ -19,7 +19,7 @@ export function bankTopic(check: CheckResult): Topic {
   let previous: ObservedOperation | undefined;
   let last: ObservedOperation | undefined;
   return {
-    keep(act) {
+    retain(act) {
       if ((act.key ?? '') !== key) return undefined;
       if (act.f === 'transfer')
         return mayTakeEffect(act) && act.op < wrong.completed && act.end > wrong.invoked ? act : undefined;
@@ -50,7 +50,7 @@ export function bankTopic(check: CheckResult): Topic {
           `The difference is the amount of ${describeOperation(half)}, which had not been acknowledged when the read began.`,
         );
       if (last !== read) {
-        const count = counted(details.errors.count, 'read');
+        const count = formatCount(details.errors.count, 'read');
         sentences.push(
           `The total is wrong in ${count}, and is ${totalOf(last!)} in the last read (op ${last!.op}).`,
         );

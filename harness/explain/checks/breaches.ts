@@ -39,7 +39,7 @@ const OUTCOME_PHRASES = {
 export function breachTopic({ details }: CheckResult): Topic {
   const { kind, what, ops } = (details as BreachDetails).breaches.first[0]!;
   return {
-    keep: (act) => (ops.includes(act.op) ? act : undefined),
+    retain: (act) => (ops.includes(act.op) ? act : undefined),
     explain: (cited) => ({
       pattern: kind,
       sentences: [

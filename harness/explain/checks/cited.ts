@@ -32,7 +32,7 @@ export function citedTopic(check: CheckResult): Topic {
     ? checkersByName[checker as CheckerName].summary
     : undefined;
   return {
-    keep: (act, completion = -1) => (wanted.has(act.op) || wanted.has(completion) ? act : undefined),
+    retain: (act, completion = -1) => (wanted.has(act.op) || wanted.has(completion) ? act : undefined),
     explain(acts) {
       const cited = acts.slice(-MAX_CITED_OPS);
       return {

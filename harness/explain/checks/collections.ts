@@ -1,5 +1,5 @@
 /** Explains the violations that the checkers of sets and queues report. */
-import { identity } from '../../../checkers/identity.ts';
+import { identityKey } from '../../../checkers/identity.ts';
 import type { TotalQueueDetails } from '../../../checkers/objects/total-queue.ts';
 import type { CheckResult } from '../../../checkers/types.ts';
 import { formatTimes } from '../../../checkers/wording.ts';
@@ -37,7 +37,7 @@ export function setTopic(check: CheckResult): Topic {
   let last: ObservedOperation | undefined;
   const holders: ObservedOperation[] = [];
   return {
-    keep(act) {
+    retain(act) {
       if ((act.key ?? '') !== key) return undefined;
       if (act.f === 'add') return act;
       if (act.outcome !== 'ok') return undefined;
@@ -52,20 +52,25 @@ export function setTopic(check: CheckResult): Topic {
     explain(adds) {
       if (last === undefined) return undefined;
       const read = last;
-      const present = new Set(elementsOf(read).map(identity));
+      const present = new Set(elementsOf(read).map(identityKey));
       const lost = adds.filter(
         (add) =>
           add.outcome === 'ok' &&
           isBefore(add, read) &&
-          !present.has(identity(add.value)) &&
-          present.add(identity(add.value)),
+          !present.has(identityKey(add.value)) &&
+          present.add(identityKey(add.value)),
       );
       if (lost.length > 0) {
         const closing = `The last read${key && ` of key ${displayValue(key)}`} lacks ${lost.length === 1 ? displayValue(lost[0]!.value) : 'all of them'}: ${describeResponse(read)}.`;
         return explainLostElements(lost, closing, read);
       }
       // The element's add was never acknowledged, so cite an earlier read as proof that the element was present.
-      if (vanished !== undefined && witness && isBefore(witness, read) && !present.has(identity(vanished))) {
+      if (
+        vanished !== undefined &&
+        witness &&
+        isBefore(witness, read) &&
+        !present.has(identityKey(vanished))
+      ) {
         const sentences = [
           `${displayValue(vanished)} was returned to ${describeResponse(witness)}.`,
           `The last read${key && ` of key ${displayValue(key)}`} lacks ${displayValue(vanished)}: ${describeResponse(read)}.`,
@@ -87,7 +92,7 @@ export function setTopic(check: CheckResult): Topic {
 export function queueTopic(check: CheckResult): Topic {
   const { key, details } = firstInvalidObject<TotalQueueDetails>(check);
   return {
-    keep: (act) => ((act.key ?? '') === key ? act : undefined),
+    retain: (act) => ((act.key ?? '') === key ? act : undefined),
     explain(acts) {
       const enqueues = acts.filter(({ f }) => f === 'enqueue');
       const drain = acts.find(({ op }) => op === details.drained);
@@ -121,11 +126,11 @@ function explainLostInQueue(
 ): CheckExplanation {
   const out = new Map<number | string, number>();
   for (const element of acts.flatMap(elementsOf))
-    out.set(identity(element), (out.get(identity(element)) ?? 0) + 1);
+    out.set(identityKey(element), (out.get(identityKey(element)) ?? 0) + 1);
   const lost = acts.filter((act) => {
     if (act.f !== 'enqueue' || act.outcome !== 'ok' || !isBefore(act, drain)) return false;
-    const left = out.get(identity(act.value)) ?? 0;
-    out.set(identity(act.value), left - 1);
+    const left = out.get(identityKey(act.value)) ?? 0;
+    out.set(identityKey(act.value), left - 1);
     return left <= 0;
   });
   const unseen = excused ? ` Dequeues of unknown outcome can account for at most ${excused} of them.` : '';

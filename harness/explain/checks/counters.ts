@@ -1,5 +1,5 @@
 /** Explains a counter's value that the additions cannot produce. */
-import { counted } from '../../../checkers/listed.ts';
+import { formatCount } from '../../../checkers/listed.ts';
 import type { CounterDetails } from '../../../checkers/objects/counter-bounds.ts';
 import type { FinalSumDetails } from '../../../checkers/objects/final-sum.ts';
 import type { CheckResult } from '../../../checkers/types.ts';
@@ -42,10 +42,10 @@ class AdditionSums {
     return [
       this.latest === undefined
         ? `No addition was acknowledged ${when}.`
-        : `The ${counted(count, 'addition')} acknowledged ${when} totaled ${sum}; the last was ${describeOperation(this.latest)}.`,
+        : `The ${formatCount(count, 'addition')} acknowledged ${when} totaled ${sum}; the last was ${describeOperation(this.latest)}.`,
       others === 0
         ? 'No other addition can have taken effect.'
-        : `The ${counted(others, 'other addition')} that may have taken effect could add at most ${up} and subtract at most ${down}.`,
+        : `The ${formatCount(others, 'other addition')} that may have taken effect could add at most ${up} and subtract at most ${down}.`,
     ];
   }
 }
@@ -72,7 +72,7 @@ export function counterTopic(check: CheckResult): Topic {
   const additions = new AdditionSums(invoked, completed);
   const range = lower === upper ? `exactly ${lower}` : `between ${lower} and ${upper}`;
   return {
-    keep(act) {
+    retain(act) {
       if ((act.key ?? '') === key) additions.add(act);
       return act.op === invoked ? act : undefined;
     },
@@ -89,7 +89,7 @@ export function finalSumTopic({ details }: CheckResult): Topic {
   const wanted = new Set(wrong.slice(0, MAX_READS).map((node) => nodes[node]!.index));
   const additions = new AdditionSums(Infinity, Infinity);
   return {
-    keep(act) {
+    retain(act) {
       additions.add(act);
       return wanted.has(act.end) ? act : undefined;
     },

@@ -70,7 +70,7 @@ export class CheckExplainer {
   #offerOperation(invocation: Op, completion: Op | undefined): void {
     const act = observedOperationOf({ invocation, completion });
     for (const { topic, acts } of this.#topics) {
-      const kept = topic.keep(act, completion?.index);
+      const kept = topic.retain(act, completion?.index);
       if (kept !== undefined) acts.push(kept);
     }
   }

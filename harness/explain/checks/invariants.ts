@@ -13,7 +13,7 @@ const NOT_CONSENSUS =
 
 export function invariantsTopic({ details }: CheckResult): Topic {
   return {
-    keep: () => undefined,
+    retain: () => undefined,
     explain() {
       const [first] = ((details as InvariantsDetails | null)?.invariants ?? [])
         .flatMap(({ name, about, broken }) => (broken === null ? [] : [{ name, about, ...broken }]))

@@ -1,5 +1,5 @@
 /** Describes acknowledged writes that are gone: how many, who acknowledged them, and when. */
-import { counted } from '../../../checkers/listed.ts';
+import { formatCount } from '../../../checkers/listed.ts';
 import { joinWithAnd, seconds } from '../../../checkers/wording.ts';
 import type { DurabilityDetails } from '../../../checkers/transactions/durability.ts';
 import type { CheckResult } from '../../../checkers/types.ts';
@@ -41,7 +41,7 @@ export function lossSentences(
     total,
   );
   return [
-    `${counted(total, `acknowledged ${noun}`)} ${total === 1 ? 'is' : 'are'} lost: ${values}.`,
+    `${formatCount(total, `acknowledged ${noun}`)} ${total === 1 ? 'is' : 'are'} lost: ${values}.`,
     ...acknowledgements,
   ];
 }
@@ -56,7 +56,7 @@ export function lostAppends({ details }: CheckResult): Topic {
   const { first, count } = (details as DurabilityDetails).lost;
   const wanted = new Set(first.flatMap(({ op, read }) => [op, read]));
   return {
-    keep: (act) => (wanted.has(act.op) ? act : undefined),
+    retain: (act) => (wanted.has(act.op) ? act : undefined),
     explain(acts) {
       const find = (index: number): ObservedOperation => acts.find(({ op }) => op === index)!;
       const lost = first.map(({ key, element, op }) => ({

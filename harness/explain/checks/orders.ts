@@ -23,7 +23,7 @@ export function sequentialTopic({ details }: CheckResult): Topic {
   const wanted = new Set(conflict?.map(({ invoke }) => invoke));
   return {
     // Keep every operation. That is affordable, because the `sequential` check supports only small histories.
-    keep: (act) => act,
+    retain: (act) => act,
     explain(acts) {
       const results = acts.filter(({ op }) => wanted.has(op));
       if (results.length === 0 || results.length > MAX_CITED_OPS) return undefined;
@@ -71,7 +71,7 @@ export function drawsTopic({ details }: CheckResult): Topic {
   const proof = (details as LinearizableDetails | null)?.keys?.[0]?.counterexample;
   const wanted = new Set(proof?.operations.map(({ invoke }) => invoke));
   return {
-    keep: (act) => (wanted.has(act.op) ? act : undefined),
+    retain: (act) => (wanted.has(act.op) ? act : undefined),
     explain(acts) {
       const read = acts.find(({ op, f }) => op === proof?.blocked && f === 'read');
       if (read === undefined) return undefined;

@@ -4,7 +4,7 @@ import type { TicksDetails } from '../../../checkers/objects/ticks.ts';
 import type { UniqueIdsDetails } from '../../../checkers/objects/unique-ids.ts';
 import type { CheckResult } from '../../../checkers/types.ts';
 import { isBefore, type ObservedOperation } from '../operation.ts';
-import { differsOnlyInType, kindOf, displayValue } from '../value.ts';
+import { differsOnlyInType, describeType, displayValue } from '../value.ts';
 import { describeResponse } from './loss.ts';
 import { capitalize, outcomeSentence, firstInvalidObject, type Topic } from './topic.ts';
 
@@ -17,7 +17,7 @@ function topicForOperations(
   explain: (acts: readonly ObservedOperation[]) => readonly string[],
 ): Topic {
   return {
-    keep: (act) => (ends.includes(act.end) ? act : undefined),
+    retain: (act) => (ends.includes(act.end) ? act : undefined),
     explain(acts) {
       const cited = ends.map((end) => acts.find((act) => act.end === end)!);
       return { pattern, sentences: explain(cited), cited };
@@ -52,7 +52,7 @@ export function echoTopic(check: CheckResult): Topic {
   return topicForOperations('wrong echo', [index], ([act]) => [
     `${capitalize(describeResponse(act!))}, returned ${displayValue(got)} instead of its argument.`,
     ...(differsOnlyInType(said, got)
-      ? [`The argument was ${kindOf(said)}, and the result is ${kindOf(got)}.`]
+      ? [`The argument was ${describeType(said)}, and the result is ${describeType(got)}.`]
       : []),
   ]);
 }

@@ -16,7 +16,7 @@ export interface CheckExplanation extends ViolationText {
 
 export interface Topic {
   /** Called as each operation ends. Returns the operation to retain, if any. `completion` is an op index. */
-  keep(act: ObservedOperation, completion: number | undefined): ObservedOperation | undefined;
+  retain(act: ObservedOperation, completion: number | undefined): ObservedOperation | undefined;
   /** Builds the explanation from `acts`, the retained operations in invocation order. */
   explain(acts: readonly ObservedOperation[]): CheckExplanation | undefined;
 }

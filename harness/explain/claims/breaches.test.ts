@@ -5,8 +5,8 @@ import { GUARD_KINDS } from '../../../checkers/leases/guard.ts';
 import type { ChangeEvent } from '../../../checkers/streams/items.ts';
 import { DELIVERY_GUARANTEES } from '../../../checkers/streams/stream.ts';
 import type { Json, Op } from '../../../history/op.ts';
-import { randomOf } from '../../../nemesis/random.ts';
-import { draws } from '../../../testing/same-draws.ts';
+import { createRandom } from '../../../nemesis/random.ts';
+import { caseCount } from '../../../testing/same-draws.ts';
 import { workloads } from '../../../workloads/index.ts';
 import type { Completion, Invocation } from '../../../systems/contract.ts';
 import { CheckExplainer } from '../checks/index.ts';
@@ -60,7 +60,7 @@ function brokenLocks(int: RandomInt): Server {
 }
 
 function randomHistory(name: 'watch' | 'lease', seed: number): readonly Op[] {
-  const random = randomOf(seed);
+  const random = createRandom(seed);
   const server = (name === 'watch' ? brokenStore : brokenLocks)(random.int);
   const ops = name === 'watch' ? workloads[name]!.functions : { acquire: 1, renew: 3, release: 3, revoke: 2 };
   const options = { keys: name === 'watch' ? 2 : 1, ops, ...(seed % 4 === 0 && { openAhead: 100 }) };
@@ -338,7 +338,7 @@ test.for([
   { tags: ['drawn'] },
   async ([name, kinds]) => {
     const patterns = new Set<string>();
-    for (let seed = 1; seed <= draws(4000); seed++) {
+    for (let seed = 1; seed <= caseCount(4000); seed++) {
       const ops = randomHistory(name, seed);
       const options = {
         model: undefined,

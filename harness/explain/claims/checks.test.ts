@@ -3,8 +3,8 @@ import { register } from 'porcupine-ts';
 import { expect, test } from 'vitest';
 import { checkersByName, type CheckerName } from '../../../checkers/catalogue.ts';
 import type { Json, Op } from '../../../history/op.ts';
-import { randomOf } from '../../../nemesis/random.ts';
-import { draws } from '../../../testing/same-draws.ts';
+import { createRandom } from '../../../nemesis/random.ts';
+import { caseCount } from '../../../testing/same-draws.ts';
 import { CheckExplainer } from '../checks/index.ts';
 import { FAULT_CLAIMS, withFaults, type FaultContext } from './faults.ts';
 import { recordsOf, unverifiedSentences, type SentenceCheck, type Record } from './records.ts';
@@ -62,7 +62,7 @@ const SERVERS = {
 } satisfies { [name in CheckerName]?: (int: RandomInt) => Server };
 
 function randomHistory(name: keyof typeof SERVERS, seed: number): readonly Op[] {
-  const { int } = randomOf(seed);
+  const { int } = createRandom(seed);
   const server: Server = SERVERS[name](int);
   const ops: Omit<Op, 'index' | 'time'>[] = [];
   const processes = [0, 1, 2];
@@ -267,7 +267,7 @@ test.for(Object.keys(SERVERS) as (keyof typeof SERVERS)[])(
   { tags: ['drawn'] },
   async (name) => {
     let explained = 0;
-    for (let seed = 1; seed <= draws(1500); seed++) {
+    for (let seed = 1; seed <= caseCount(1500); seed++) {
       const ops = withFaults(randomHistory(name, seed), seed);
       const checker = checkersByName[name].make({ model: register(), timeout: 60_000 });
       for (const op of ops) checker.push(op);

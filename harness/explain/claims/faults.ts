@@ -1,13 +1,13 @@
 /** Adds random nodes and faults to a history, and verifies the sentences about faults. */
 import type { Op } from '../../../history/op.ts';
-import { randomOf } from '../../../nemesis/random.ts';
+import { createRandom } from '../../../nemesis/random.ts';
 import { secondsOf, type SentenceCheck } from './records.ts';
 
 const FAULTS = ['crash', 'crash', 'power-loss', 'shutdown', 'partition', 'pause', 'do'];
 
 /** Returns the history with a node on each completion and one lane of slow faults. Ops stay 10 ms apart. */
 export function withFaults(ops: readonly Op[], seed: number): readonly Op[] {
-  const { int } = randomOf(seed + 1_000_003);
+  const { int } = createRandom(seed + 1_000_003);
   const node = (): string => `n${1 + int(2)}`;
   const all: Omit<Op, 'index' | 'time'>[] = [];
   let pending: Omit<Op, 'index' | 'time'>[] = [];

@@ -2,8 +2,8 @@
 import { expect, test } from 'vitest';
 import { checkersByName } from '../../../checkers/catalogue.ts';
 import type { Json, Op } from '../../../history/op.ts';
-import { randomOf } from '../../../nemesis/random.ts';
-import { draws } from '../../../testing/same-draws.ts';
+import { createRandom } from '../../../nemesis/random.ts';
+import { caseCount } from '../../../testing/same-draws.ts';
 import { CheckExplainer } from '../checks/index.ts';
 import { FAULT_CLAIMS, withFaults, type FaultContext } from './faults.ts';
 import { recordsOf, unverifiedSentences, type SentenceCheck, type Record } from './records.ts';
@@ -12,7 +12,7 @@ const OPERATION_COUNT = 10;
 
 /** A set that sometimes drops an acknowledged add, applies a failed one, or returns an extra element. */
 function randomSet(seed: number): readonly Op[] {
-  const { int } = randomOf(seed);
+  const { int } = createRandom(seed);
   const ops: Omit<Op, 'index' | 'time'>[] = [];
   const held = new Set<number>();
   const open = new Map<number, number | 'read'>();
@@ -134,7 +134,7 @@ test.for(['set', 'set-full'] as const)(
   { tags: ['drawn'] },
   async (name) => {
     const patterns = new Set<string>();
-    for (let seed = 1; seed <= draws(4000); seed++) {
+    for (let seed = 1; seed <= caseCount(4000); seed++) {
       const ops = withFaults(randomSet(seed), seed);
       const checker = checkersByName[name].make({ model: undefined, timeout: 60_000 });
       for (const op of ops) checker.push(op);

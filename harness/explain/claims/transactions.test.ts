@@ -5,8 +5,8 @@ import { implies, type Level, LEVELS } from '../../../checkers/transactions/leve
 import { randomTransactions } from '../../../checkers/transactions/testing/random-transactions.ts';
 import { Transactions, type TransactionsDetails } from '../../../checkers/transactions/transactions.ts';
 import type { Op } from '../../../history/op.ts';
-import { randomOf } from '../../../nemesis/random.ts';
-import { draws } from '../../../testing/same-draws.ts';
+import { createRandom } from '../../../nemesis/random.ts';
+import { caseCount } from '../../../testing/same-draws.ts';
 import { FAULT_CLAIMS, withFaults, type FaultContext } from './faults.ts';
 import { recordsOf, unverifiedSentences, type SentenceCheck, type Record } from './records.ts';
 
@@ -14,7 +14,7 @@ type Step = readonly [f: string, key: string, value: number | readonly number[] 
 
 /** Damages some reads, and turns some commits into failures. */
 function corruptHistory(ops: readonly Op[], seed: number): readonly Op[] {
-  const { int } = randomOf(seed);
+  const { int } = createRandom(seed);
   const damage = (value: Step[2]): Step[2] => {
     if (typeof value === 'number' || value === null) return [null, 1, 2, 3][int(4)]!;
     const at = int(value.length + 1);
@@ -259,7 +259,7 @@ const CLAIMS: readonly SentenceCheck<ClaimContext>[] = [
   ],
 ];
 
-const HISTORIES = { lists: draws(15_000), registers: draws(4000) };
+const HISTORIES = { lists: caseCount(15_000), registers: caseCount(4000) };
 
 test.for(['lists', 'registers'] as const)(
   'proofs of anomalies on %s state only what the history shows',

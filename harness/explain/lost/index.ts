@@ -2,11 +2,11 @@
  * Explains why an acknowledged element never reached a node, from the recorded messages and faults. Works with any protocol
  * between the nodes.
  */
-import type { EverywhereDetails, LostElement } from '../../../checkers/objects/convergence.ts';
+import type { ConvergenceDetails, LostElement } from '../../../checkers/objects/convergence.ts';
 import { stopKindOf } from '../../../checkers/run/fault-sentences.ts';
-import { FaultLog, startOf, type Fault } from '../../../checkers/run/faults.ts';
+import { FaultLog, displayedStartTime, type Fault } from '../../../checkers/run/faults.ts';
 import type { CheckResult } from '../../../checkers/types.ts';
-import { identity } from '../../../checkers/identity.ts';
+import { identityKey } from '../../../checkers/identity.ts';
 import type { Op, ProcessId } from '../../../history/op.ts';
 import type { ViolationText } from '../phrases.ts';
 import { seconds } from '../phrases.ts';
@@ -22,7 +22,7 @@ const STOP_PHRASES = { crash: 'was killed', 'power-loss': 'lost power', shutdown
 type SendAttempts = readonly RecordedMessage[];
 
 export class LostExplainer {
-  readonly #details: EverywhereDetails;
+  readonly #details: ConvergenceDetails;
   readonly #faults = new FaultLog();
   readonly #faultDescriptions = new Map<Fault, string>();
   readonly #elements = new Set<number | string>();
@@ -31,20 +31,20 @@ export class LostExplainer {
   /** When each node's last successful read began and ended, ns. */
   readonly #lastRead = new Map<string, { readonly began: number; readonly ended: number }>();
 
-  private constructor(details: EverywhereDetails) {
+  private constructor(details: ConvergenceDetails) {
     this.#details = details;
   }
 
   /** Returns undefined if nothing was lost. */
   static forChecks(checks: readonly CheckResult[]): LostExplainer | undefined {
     const found = checks.find(({ checker, verdict }) => checker === 'everywhere' && verdict === 'invalid');
-    const details = found?.details as EverywhereDetails | null | undefined;
+    const details = found?.details as ConvergenceDetails | null | undefined;
     return details && details.lost.count > 0 ? new LostExplainer(details) : undefined;
   }
 
   push(op: Op): void {
     if (op.f === 'add' && op.type === 'invoke' && op.value !== undefined)
-      this.#elements.add(identity(op.value));
+      this.#elements.add(identityKey(op.value));
     if (op.type === 'invoke') this.#invocationTimes.set(op.process, op.time);
     if (op.f === 'read' && op.type === 'ok' && op.node !== undefined)
       this.#lastRead.set(op.node, {
@@ -67,7 +67,7 @@ export class LostExplainer {
       pattern: 'lost element',
       sentences: [
         ...explained.flatMap((element) =>
-          this.#explainElement(element, carrying?.get(identity(element.element))),
+          this.#explainElement(element, carrying?.get(identityKey(element.element))),
         ),
         ...(more > 0 ? [`${more} more ${more === 1 ? 'was' : 'were'} lost.`] : []),
       ],
@@ -82,7 +82,7 @@ export class LostExplainer {
     const carried = new PayloadMatcher(this.#elements);
     for await (const { message } of readMessages(file)) carried.learnFields(message.body);
     const found = new Map<number | string, RecordedMessage[]>(
-      lost.map(({ element }) => [identity(element), []]),
+      lost.map(({ element }) => [identityKey(element), []]),
     );
     for await (const recorded of readMessages(file)) {
       const elements = carried.elementsIn(recorded.message.body);
@@ -161,7 +161,7 @@ export class LostExplainer {
       );
     });
     if (stop === undefined) return `but the last read of ${node} does not contain it`;
-    return `and ${node} lost it when it ${STOP_PHRASES[stopKindOf(stop)!]} at ${seconds(startOf(stop))}`;
+    return `and ${node} lost it when it ${STOP_PHRASES[stopKindOf(stop)!]} at ${seconds(displayedStartTime(stop))}`;
   }
 
   #activeFaults(name: string, time: number): readonly Fault[] {

@@ -31,7 +31,7 @@ export class LostUpdates {
   /** `history` is the history file, next to the message log. Returns undefined if no service lost an update. */
   async finish(history: string): Promise<ViolationText | undefined> {
     const file = findMessageLog(history);
-    const lost = file === undefined ? [] : findLostUpdates(await accessesIn(file));
+    const lost = file === undefined ? [] : findLostUpdates(await readServiceAccesses(file));
     if (lost.length === 0) return undefined;
     const more = lost.length - MAX_DESCRIBED;
     return {
@@ -51,7 +51,7 @@ interface KeyAccesses {
 }
 
 /** Returns the nodes' reads and writes of services, in the order in which the services received them. */
-async function accessesIn(file: string): Promise<readonly ServiceAccess[]> {
+async function readServiceAccesses(file: string): Promise<readonly ServiceAccess[]> {
   const accesses: ServiceAccess[] = [];
   const answers = new Map<string, Json>();
   const reads = new Map<string, ServiceAccess>();

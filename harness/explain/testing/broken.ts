@@ -1,7 +1,7 @@
 /** Generates small histories for each model by simulating a correct object and altering some results. */
 import { ILLEGAL, models } from 'porcupine-ts';
 import { MISMATCH, type Op } from '../../../history/op.ts';
-import { randomOf } from '../../../nemesis/random.ts';
+import { createRandom } from '../../../nemesis/random.ts';
 import { modelDomains, type DomainAnswer, type DomainStep } from './model-domains.ts';
 
 const PROCESS_COUNT = 3;
@@ -15,7 +15,7 @@ interface PendingStep {
 
 /** Returns a random history, determined by `seed`. */
 export function randomOps(name: string, seed: number): readonly Op[] {
-  const { int } = randomOf(seed);
+  const { int } = createRandom(seed);
   const world = modelDomains[name]!;
   const answers = ({ f }: DomainStep): readonly DomainAnswer[] => world.answers[f] ?? COMPLETION_ANSWERS;
   const model = models[name]!.make();

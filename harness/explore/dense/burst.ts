@@ -1,5 +1,5 @@
 /** Generates bursts of operations, which fill logs up to their snapshot thresholds at less cost than a high rate. */
-import { stream } from '../../../nemesis/random.ts';
+import { randomStream } from '../../../nemesis/random.ts';
 import { chance, logUniform, roundToThreeDigits } from '../../faults/draw.ts';
 import type { Burst } from '../../plan/plan.ts';
 
@@ -7,7 +7,7 @@ import type { Burst } from '../../plan/plan.ts';
 const BURST_SEED_PERCENT = 30;
 
 export function drawBurst(seed: number, time: number): Burst | undefined {
-  const random = stream(seed, 'explore', 'burst');
+  const random = randomStream(seed, 'explore', 'burst');
   if (!chance(BURST_SEED_PERCENT, random)) return undefined;
   const draw = (least: number, most: number): number => roundToThreeDigits(logUniform(least, most, random));
   return {

@@ -3,7 +3,7 @@
  * parts: periodic faults, slow or lossy links throughout, an action, and faults at moments.
  */
 import type { FaultName, NemesisEntry } from '../../../nemesis/faults.ts';
-import { stream, type Random } from '../../../nemesis/random.ts';
+import { randomStream, type Random } from '../../../nemesis/random.ts';
 import { chance, logUniform, pick, roundToThreeDigits } from '../../faults/draw.ts';
 import {
   formatRoundedDuration,
@@ -41,7 +41,8 @@ export function drawDenseFaults(
   scene: RunDimensions,
 ): NemesisEntry[] {
   if (lanes === 0) return [];
-  const random = (...part: readonly (string | number)[]): Random => stream(seed, 'explore', 'dense', ...part);
+  const random = (...part: readonly (string | number)[]): Random =>
+    randomStream(seed, 'explore', 'dense', ...part);
   const families = drawFamilies(space, scene, random('families'));
   // While a node is cut off for long, frequent faults would keep the others from making progress.
   const pace =

@@ -1,7 +1,7 @@
 /** The default faults of a program. */
 import { expect, test } from 'vitest';
 import type { NemesisEntry } from '../../../nemesis/faults.ts';
-import { stream } from '../../../nemesis/random.ts';
+import { randomStream } from '../../../nemesis/random.ts';
 import { timeSlots } from '../../../nemesis/schedule.ts';
 import { formatProblems, type Plan } from '../../plan/index.ts';
 import { resolvePlan } from '../../plan/resolve.ts';
@@ -46,7 +46,7 @@ test('generated seeds range from one fault to more than one a second, and all en
   const counts = plans.map(
     ({ nemesis }) =>
       nemesis.flatMap(({ timing }) =>
-        timing.kind === 'clock' ? [...timeSlots(timing, 15_000, stream(1))] : [],
+        timing.kind === 'clock' ? [...timeSlots(timing, 15_000, randomStream(1))] : [],
       ).length,
   );
   expect(Math.min(...counts)).toBeLessThanOrEqual(1);

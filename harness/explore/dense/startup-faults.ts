@@ -1,6 +1,6 @@
 /** Generates faults for the time in which the cluster forms and `prepare` runs. */
 import type { NemesisEntry } from '../../../nemesis/faults.ts';
-import { stream, type Random } from '../../../nemesis/random.ts';
+import { randomStream, type Random } from '../../../nemesis/random.ts';
 import { chance, logUniform, pick } from '../../faults/draw.ts';
 import { formatRoundedDuration, type FaultSpace, type RunDimensions } from '../../faults/drawing.ts';
 import { nemesisEntry } from '../../plan/index.ts';
@@ -18,7 +18,7 @@ export function drawStartup(
   space: FaultSpace,
   scene: RunDimensions,
 ): StartupFaults | undefined {
-  const random = stream(seed, 'explore', 'startup');
+  const random = randomStream(seed, 'explore', 'startup');
   if (space.program?.dense?.hasStartup !== true || scene.nodes === 1 || !chance(STARTUP_SEED_PERCENT, random))
     return undefined;
   // No node leads yet.

@@ -5,7 +5,7 @@
  *
  * The search learns in seed order and never reads a clock, so the same outcomes always give the same plans.
  */
-import { stream, subSeed, type Random } from '../../../nemesis/random.ts';
+import { randomStream, subSeed, type Random } from '../../../nemesis/random.ts';
 import { chance, pickWeighted } from '../../faults/draw.ts';
 import { signatureOf } from '../../findings/finding.ts';
 import type { KnownSignatures } from '../../findings/known.ts';
@@ -68,7 +68,7 @@ export class Search implements Strategy {
   }
 
   candidateFor(seed: number): Candidate {
-    const random = stream(seed, 'explore', 'steer');
+    const random = randomStream(seed, 'explore', 'steer');
     const count = this.#waste.isCommon && !chance(UNSTEERED_PERCENT, random) ? PROPOSALS_PER_SEED : 1;
     const proposals = Array.from({ length: count }, (_, nth) =>
       this.#nextProposal(seed, nth === 0 ? seed : subSeed(seed, `proposal ${nth}`), random),

@@ -13,7 +13,7 @@ import { join } from 'node:path';
 import fc from 'fast-check';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
 import type { DiskCompletion, DiskToken } from '../../../systems/contract.ts';
-import { draws } from '../../../testing/same-draws.ts';
+import { caseCount } from '../../../testing/same-draws.ts';
 import { DiskHealth } from './disk-health.ts';
 import { FileDisk } from './disk.ts';
 import { EndOfTurn } from '../os/end-of-turn.ts';
@@ -394,7 +394,7 @@ describe('against a model', () => {
         await done(disk.sync(file));
         expect(openDisk().text(file)).toBe(model);
       });
-      await fc.assert(property, { numRuns: draws(200) });
+      await fc.assert(property, { numRuns: caseCount(200) });
     },
   );
 
@@ -435,7 +435,7 @@ describe('against a model', () => {
         expect(await done(token)).toEqual({ token });
         expect(openDisk().text(file)).toBe(model);
       });
-      await fc.assert(property, { numRuns: draws(200) });
+      await fc.assert(property, { numRuns: caseCount(200) });
     },
   );
 });

@@ -6,7 +6,7 @@
  * Each draw has a label, so that traces show where two runs diverge.
  */
 import type { Branching } from '../../../nemesis/branching.ts';
-import { generatorOf, subSeed } from '../../../nemesis/random.ts';
+import { createGenerator, subSeed } from '../../../nemesis/random.ts';
 
 /** Returns a random number in [0, 1) that is a multiple of 2⁻³². `label` identifies the call in traces. */
 export type RandomDraw = (label: string) => number;
@@ -19,7 +19,7 @@ export function createRandomDraw(
   trace: TraceListener | undefined,
   branching?: Branching,
 ): RandomDraw {
-  const generator = generatorOf(subSeed(seed, name), branching);
+  const generator = createGenerator(subSeed(seed, name), branching);
   if (trace === undefined) return () => (generator.next() >>> 0) / 2 ** 32;
   return (label) => {
     const drawn = (generator.next() >>> 0) / 2 ** 32;

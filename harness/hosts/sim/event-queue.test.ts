@@ -1,6 +1,6 @@
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { draws } from '../../../testing/same-draws.ts';
+import { caseCount } from '../../../testing/same-draws.ts';
 import type { SimEvent } from './event.ts';
 import { EventQueue } from './event-queue.ts';
 
@@ -56,7 +56,7 @@ test('events run in order of time, then of scheduling; cancelled events never ru
       expect(happened).toEqual(expected);
     }),
     // Do not minimize a failure: with this many steps, that takes minutes.
-    { numRuns: draws(200), endOnFailure: true },
+    { numRuns: caseCount(200), endOnFailure: true },
   );
   expect(tookBack).toBeGreaterThan(1000);
   expect(most).toBeGreaterThan(200);

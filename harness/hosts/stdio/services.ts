@@ -1,5 +1,5 @@
 /** Maelstrom's services: key-value stores at three consistency levels, and a timestamp oracle. */
-import { identity } from '../../../checkers/identity.ts';
+import { identityKey } from '../../../checkers/identity.ts';
 import { jsonText } from '../../../history/numbers.ts';
 import type { Json } from '../../../systems/contract.ts';
 import { parseExact } from './exact-json.ts';
@@ -12,7 +12,7 @@ const MISSING_KEY_ERROR: MessageBody = { type: 'error', code: 20, text: 'key doe
 
 /** Returns equal strings for equal values, whatever the order of their members or the spelling of their numbers. */
 function canonicalJson(value: Json = null): string {
-  return String(identity(typeof value === 'object' ? parseExact(jsonText(value)) : value));
+  return String(identityKey(typeof value === 'object' ? parseExact(jsonText(value)) : value));
 }
 
 function unsupportedRequestError(type: Json = null): MessageBody {

@@ -158,7 +158,7 @@ function checkFaults(data: unknown, isDescribed: boolean): Diagnostic[] {
     const commands = ownProperty(ownProperty(system, 'faults'), fault);
     const path = ['system', 'faults', fault];
     if (commands === undefined)
-      return usesOf(fault, data).flatMap((use) =>
+      return pathsUsingFault(fault, data).flatMap((use) =>
         diagnosticAt(
           use,
           `a running system needs commands for fault ${inBackticks(fault)}`,
@@ -181,7 +181,7 @@ function checkFaults(data: unknown, isDescribed: boolean): Diagnostic[] {
   });
 }
 
-function usesOf(fault: string, data: unknown): readonly Path[] {
+function pathsUsingFault(fault: string, data: unknown): readonly Path[] {
   return ['nemesis', 'schedule'].flatMap((field) => {
     const entries = ownProperty(data, field);
     return Array.isArray(entries)

@@ -1,6 +1,6 @@
 /** Validates `workload.burst`. */
 import { ownProperty, type Diagnostic } from '../../fields/diagnostic.ts';
-import { lengthOf } from './timing.ts';
+import { parseDurationMs } from './timing.ts';
 
 export function checkBurst(workload: unknown): Diagnostic[] {
   const burst = ownProperty(workload, 'burst');
@@ -12,7 +12,10 @@ export function checkBurst(workload: unknown): Diagnostic[] {
     return wrong('`burst` would have no effect: the operations are listed', 'remove this field');
   if (ownProperty(workload, 'rate') === 'max' || ownProperty(burst, 'rate') === 'max')
     return wrong('bursts need finite rates', 'give both rates as numbers, such as 500/s');
-  const [length, every] = [lengthOf(ownProperty(burst, 'for')), lengthOf(ownProperty(burst, 'every'))];
+  const [length, every] = [
+    parseDurationMs(ownProperty(burst, 'for')),
+    parseDurationMs(ownProperty(burst, 'every')),
+  ];
   return length !== undefined && every !== undefined && length >= every
     ? wrong('a burst must end before it starts again', 'make `for` shorter than `every`', 'for')
     : [];

@@ -2,7 +2,7 @@
 import { ownProperty, inBackticks, type Diagnostic } from '../../fields/diagnostic.ts';
 import { executionOf } from '../../hosts/execution.ts';
 import { hosts, HOSTS } from '../../hosts/registry.ts';
-import { holdingHost } from '../holds-field.ts';
+import { threadHoldingHost } from '../holds-field.ts';
 
 /** `given` is the unvalidated host of the raw plan `data`. */
 export function checkCpus(data: unknown, given: unknown): Diagnostic[] {
@@ -16,7 +16,9 @@ export function checkCpus(data: unknown, given: unknown): Diagnostic[] {
   )
     return [];
   const remedy =
-    hosts[host].runs === 'maelstrom' ? 'with `network.lockstep: true`' : `for programs on: ${holdingHost}`;
+    hosts[host].runs === 'maelstrom'
+      ? 'with `network.lockstep: true`'
+      : `for programs on: ${threadHoldingHost}`;
   const message = `host ${inBackticks(host)} cannot set the number of processors`;
   return [{ path: ['cpus'], at: 'value', message, hint: `this works ${remedy}` }];
 }

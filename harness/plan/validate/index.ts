@@ -14,7 +14,7 @@ import { checkCpus } from './cpus.ts';
 import { checkEffect } from './effect.ts';
 import { checkExplore } from './explore.ts';
 import { checkHasDisks } from './moments.ts';
-import { checkNemesis, settingOf } from './nemesis.ts';
+import { checkNemesis, nemesisContextOf } from './nemesis.ts';
 import { checkOperations } from './operations.ts';
 import { checkSchedule } from './schedule.ts';
 import { checkStartup } from './startup.ts';
@@ -34,7 +34,7 @@ import {
   type Path,
 } from '../../fields/diagnostic.ts';
 import { nearest } from '../../fields/nearest.ts';
-import { hostOf, runsOn } from '../host-of.ts';
+import { hostOf, canRunOnHost } from '../host-of.ts';
 import { checkSupportedOperations } from '../offered.ts';
 import { entryOfSystem } from '../program.ts';
 import { describesProgram } from '../../programs/fields.ts';
@@ -82,7 +82,7 @@ export function checkSemantics(data: unknown, catalogue: Catalogue): Diagnostic[
     ...Object.entries({ traceFiles: 'see file operations', fromCopy: 'copy data folders' }).flatMap(
       ([field, purpose]) =>
         ownProperty(data, field) === true
-          ? checkHasDisks([field], settingOf(data, knownSystem, catalogue), purpose)
+          ? checkHasDisks([field], nemesisContextOf(data, knownSystem, catalogue), purpose)
           : [],
     ),
     ...checkCpus(data, hostOf(data, knownSystem, catalogue.hosts)),
@@ -254,7 +254,7 @@ function checkOps(ops: unknown, { functions }: WorkloadEntry): Diagnostic[] {
 function checkHost(name: unknown, system: SystemEntry | undefined, { hosts }: Catalogue): Diagnostic[] {
   const host = lookup(hosts, name);
   if (host === undefined) return [];
-  const runs = (other: string): boolean => system === undefined || runsOn(system, other);
+  const runs = (other: string): boolean => system === undefined || canRunOnHost(system, other);
   const there = Object.entries(hosts).flatMap(([other, { available }]) =>
     available && runs(other) ? [other] : [],
   );

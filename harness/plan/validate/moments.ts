@@ -15,7 +15,7 @@ import {
   type Diagnostic,
   type Path,
 } from '../../fields/diagnostic.ts';
-import { canHoldThreads, holdingHost } from '../holds-field.ts';
+import { canHoldThreads, threadHoldingHost } from '../holds-field.ts';
 import { nodeRange } from '../node-names.ts';
 
 interface MomentContext {
@@ -89,7 +89,7 @@ export function checkMoment(path: Path, entry: object, setting: MomentContext): 
   if (isThreadMoment({ operation }) && !canHoldThreads(setting.host)) {
     const where = operation === 'enter' ? 'in a function' : 'that uses a connection';
     const message = `host ${inBackticks(setting.host)} cannot stop a thread ${where}`;
-    mistakes.push(wrong(first!, message, `this works for programs on: ${holdingHost}`));
+    mistakes.push(wrong(first!, message, `this works for programs on: ${threadHoldingHost}`));
   }
   const [role, { roles = [], isSilent }] = [ownProperty(moment, 'to'), setting];
   if ((operation === 'role-change' || operation === 'term-change') && isSilent === true)

@@ -14,12 +14,12 @@ import {
   type Diagnostic,
   type Path,
 } from '../../fields/diagnostic.ts';
-import { candidatesOf, checkAmong, checkTarget, type TargetSetting } from './targets.ts';
+import { candidatesOf, checkAmong, checkTarget, type TargetContext } from './targets.ts';
 import { hostOf } from '../host-of.ts';
 import { rawTopology } from '../node-names.ts';
 import { correctedFaultName } from '../shape.ts';
 
-export interface NemesisContext extends TargetSetting {
+export interface NemesisContext extends TargetContext {
   readonly catalogue: Catalogue;
   readonly host: string;
   /** The actions available to the `do` fault; undefined if unknown. */
@@ -33,7 +33,12 @@ export function checkNemesis(
 ): Diagnostic[] {
   const entries = ownProperty(data, 'nemesis');
   if (!Array.isArray(entries)) return [];
-  return checkEntries(['nemesis'], entries, settingOf(data, system, catalogue), ownProperty(data, 'time'));
+  return checkEntries(
+    ['nemesis'],
+    entries,
+    nemesisContextOf(data, system, catalogue),
+    ownProperty(data, 'time'),
+  );
 }
 
 /** Validates the list of raw entries at `list`. `time` is the raw duration in which they must start. */
@@ -59,7 +64,7 @@ export function checkEntries(
   });
 }
 
-export function settingOf(
+export function nemesisContextOf(
   data: unknown,
   system: SystemEntry | undefined,
   catalogue: Catalogue,

@@ -5,7 +5,7 @@ import { parseLinkEnds } from '../../fields/links.ts';
 import type { Topology } from '../../fields/topology.ts';
 import { checkProcesses } from './targets.ts';
 import { checkMoment } from './moments.ts';
-import { validationContextOf, checkHostSupport, settingOf } from './nemesis.ts';
+import { validationContextOf, checkHostSupport, nemesisContextOf } from './nemesis.ts';
 import { nodeRange } from '../node-names.ts';
 import { lookup, ownProperty, inBackticks, type Diagnostic, type Path } from '../../fields/diagnostic.ts';
 import { correctedFaultName } from '../shape.ts';
@@ -29,7 +29,7 @@ export function checkSchedule(
     });
   }
   if (!Array.isArray(schedule)) return mistakes;
-  const setting = settingOf(data, system, catalogue);
+  const setting = nemesisContextOf(data, system, catalogue);
   for (const [index, entry] of schedule.entries()) {
     const path = ['schedule', index];
     const fault = correctedFaultName(entry);

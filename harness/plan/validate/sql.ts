@@ -1,6 +1,6 @@
 /** Validates the fields of the SQL client. */
 import { STEP_NAMES, type StepName } from '../../../systems/programs/sql/catalogue.ts';
-import { formNames, namesIn } from '../../../systems/programs/sql/settings.ts';
+import { formNames, parseStatementNames } from '../../../systems/programs/sql/settings.ts';
 import type { Dialect } from '../../../systems/programs/sql/dialect.ts';
 import { didYouMean, ownProperty, inBackticks, type Diagnostic, type Path } from '../../fields/diagnostic.ts';
 import { entriesOf } from '../placeholders.ts';
@@ -28,7 +28,8 @@ export function checkSqlClient(client: unknown, dialect: Dialect | undefined): D
   const statements = ownProperty(client, 'statements');
   const known = dialect && formNames(dialect.catalogue);
   const unknown =
-    typeof statements === 'string' && namesIn(statements).find((name) => known?.includes(name) === false);
+    typeof statements === 'string' &&
+    parseStatementNames(statements).find((name) => known?.includes(name) === false);
   const mistakes = [
     ...checkParts(CLIENT_PATH, client),
     ...checkParts([...CLIENT_PATH, 'more'], ownProperty(client, 'more')),

@@ -8,7 +8,7 @@ import { STARTUP_PHASES } from '../../hosts/host.ts';
 import { runsPrograms } from '../../hosts/registry.ts';
 import { correctedFaultName } from '../shape.ts';
 import { STARTUP_FAULTS, STARTUP_MS } from '../startup-field.ts';
-import { checkEntries, settingOf } from './nemesis.ts';
+import { checkEntries, nemesisContextOf } from './nemesis.ts';
 
 export function checkStartup(
   data: unknown,
@@ -17,7 +17,7 @@ export function checkStartup(
 ): Diagnostic[] {
   const startup = ownProperty(data, 'startup');
   if (startup === undefined) return [];
-  const setting = settingOf(data, system, catalogue);
+  const setting = nemesisContextOf(data, system, catalogue);
   if (!runsPrograms(setting.host)) {
     const message = `host ${inBackticks(setting.host)} cannot inject faults before the workload begins`;
     return [{ path: ['startup'], at: 'name', message, hint: 'use `nemesis` with `after: 0s`' }];

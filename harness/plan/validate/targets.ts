@@ -14,7 +14,7 @@ import {
 import { GROUP_NAME, type Topology } from '../../fields/topology.ts';
 import { nodeRange } from '../node-names.ts';
 
-export interface TargetSetting {
+export interface TargetContext {
   /** Undefined if the system is unknown. */
   readonly topology: Topology | undefined;
   /** The system's roles; undefined if unknown. */
@@ -38,7 +38,7 @@ export function checkAmong(
   path: Path,
   fault: string,
   entry: object,
-  { topology }: TargetSetting,
+  { topology }: TargetContext,
 ): Diagnostic[] {
   const among = ownProperty(entry, 'among');
   if (among === undefined || topology === undefined) return [];
@@ -60,7 +60,7 @@ export function checkAmong(
   });
 }
 
-export function checkTarget(path: Path, fault: string, entry: object, setting: TargetSetting): Diagnostic[] {
+export function checkTarget(path: Path, fault: string, entry: object, setting: TargetContext): Diagnostic[] {
   const { topology, roles, isSilent } = setting;
   const target = ownProperty(entry, 'shape') === 'isolate-leader' ? 'leader' : ownProperty(entry, 'target');
   if (typeof target !== 'string' || !GROUP_NAME.test(target)) return [];

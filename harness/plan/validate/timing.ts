@@ -28,7 +28,7 @@ function recurrenceOf(entry: WrittenEntry): Timing {
 }
 
 /** The inverse of `timingOf`. */
-export function fieldsOf(timing: Timing): TimingFields {
+export function toTimingFields(timing: Timing): TimingFields {
   return { ...recurrenceFields(timing), ...(timing.until !== undefined && { until: timing.until }) };
 }
 
@@ -83,7 +83,7 @@ export function checkTiming(path: Path, fault: string, entry: object, time: unkn
     wrong(field, 'value', message, hint);
   }
   const first = firstStart(entry, fault);
-  const until = lengthOf(ownProperty(entry, 'until'));
+  const until = parseDurationMs(ownProperty(entry, 'until'));
   if (first !== undefined && until !== undefined && first >= until) {
     const message = `this fault never happens: it would first start at ${formatDuration(first)}`;
     wrong('until', 'value', message, `set \`until\` to more than ${formatDuration(first)}`);
@@ -106,7 +106,7 @@ export function firstStart(entry: unknown, fault = ownProperty(entry, 'fault')):
 }
 
 /** Parses a raw duration to ms, or returns undefined if it is invalid. */
-export function lengthOf(value: unknown): number | undefined {
+export function parseDurationMs(value: unknown): number | undefined {
   return parseSpan(value)?.min;
 }
 

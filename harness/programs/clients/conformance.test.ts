@@ -7,7 +7,7 @@ import { isProgram, type ProgramEnv } from '../../../systems/program.ts';
 import { mockBroker, ackFrame, nackFrame, returnFrames } from '../../../systems/programs/testing/amqp.ts';
 import {
   clientFor,
-  envOf,
+  envWithPorts,
   httpResponse,
   invokeAndWait,
   mockServer,
@@ -154,7 +154,7 @@ function envWithDeadline(port: number): { readonly env: ProgramEnv; expire(): vo
     timers.add(fire);
     return () => timers.delete(fire);
   };
-  return { env: { ...envOf(port), after }, expire: () => [...timers][0]!() };
+  return { env: { ...envWithPorts(port), after }, expire: () => [...timers][0]!() };
 }
 
 test('the conformance tests cover the client of every built-in program', async () => {

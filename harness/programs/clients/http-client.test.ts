@@ -1,7 +1,12 @@
 import { expect, onTestFinished, test } from 'vitest';
 import type { Completion, Invocation } from '../../../systems/contract.ts';
-import { clientOf } from '../../../systems/programs/kit/client.ts';
-import { envOf, httpResponse, invokeAndWait, mockServer } from '../../../systems/programs/testing/mock.ts';
+import { createAdapterClient } from '../../../systems/programs/kit/client.ts';
+import {
+  envWithPorts,
+  httpResponse,
+  invokeAndWait,
+  mockServer,
+} from '../../../systems/programs/testing/mock.ts';
 import type { HttpOperation } from '../fields.ts';
 import { HttpAdapter } from './http-client.ts';
 
@@ -12,8 +17,8 @@ async function invokeWithResponse(
   body = '',
 ) {
   const { port, received } = await mockServer((_, socket) => socket.write(httpResponse(status, body)));
-  const env = envOf(port);
-  const client = clientOf(
+  const env = envWithPorts(port);
+  const client = createAdapterClient(
     env,
     new HttpAdapter(env, { http: port, requests: { [invocation.f]: operation }, refused: [503] }),
   );

@@ -1,7 +1,7 @@
 /** Creates the clients that a plan's `client` field describes: an HTTP mapping, a module or a program. */
 import { resolve } from 'node:path';
 import type { ProgramEnv } from '../../../systems/program.ts';
-import { clientOf } from '../../../systems/programs/kit/client.ts';
+import { createAdapterClient } from '../../../systems/programs/kit/client.ts';
 import { sandboxEnvironment } from '../../hosts/sandbox/enter.ts';
 import { locateExecutables, requiredExecutables, withAbsoluteFiles } from '../../hosts/executables.ts';
 import { requestsOf, type ClientFields } from '../fields.ts';
@@ -26,10 +26,11 @@ export async function prepareClients(client: ClientFields, folder: string): Prom
   const { module, program, options } = client;
   if (module !== undefined)
     return loadClientModule(resolve(folder, module), operationsOf(client), options ?? {});
-  if (program === undefined) return (env) => clientOf(env, new HttpAdapter(env as ProgramEnv, client));
+  if (program === undefined)
+    return (env) => createAdapterClient(env, new HttpAdapter(env as ProgramEnv, client));
   const command = withAbsoluteFiles(program, folder).map((word) => expandTemplate(word, { folder }));
   locateExecutables(requiredExecutables(command), sandboxEnvironment()['PATH'] ?? '');
   const pool = new LinePool({ command, cwd: folder, isShared: client.clients === 'shared', options });
   let clients = 0;
-  return (env) => clientOf(env, new LineAdapter(env as ProgramEnv, pool, clients++));
+  return (env) => createAdapterClient(env, new LineAdapter(env as ProgramEnv, pool, clients++));
 }

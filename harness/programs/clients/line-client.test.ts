@@ -1,7 +1,7 @@
 import { expect, onTestFinished, test, vi } from 'vitest';
 import type { Client, Json } from '../../../systems/contract.ts';
-import { clientOf } from '../../../systems/programs/kit/client.ts';
-import { envOf, invokeAndWait, mockServer } from '../../../systems/programs/testing/mock.ts';
+import { createAdapterClient } from '../../../systems/programs/kit/client.ts';
+import { envWithPorts, invokeAndWait, mockServer } from '../../../systems/programs/testing/mock.ts';
 import { LineAdapter } from './line-client.ts';
 import { LinePool } from './line-pool.ts';
 
@@ -25,7 +25,7 @@ function runOf(command: readonly string[], isShared = false, speed = 1) {
   const aborted = new Promise<string>(
     (resolve) => (abort = (error) => resolve(`${error.name}: ${error.message}`)),
   );
-  const env = { ...envOf(1, 2), abort, now: () => speed * performance.now() + clock.ahead };
+  const env = { ...envWithPorts(1, 2), abort, now: () => speed * performance.now() + clock.ahead };
   const pool = new LinePool({ command, cwd: '.', isShared });
   const clients: Client[] = [];
   onTestFinished(() => {
@@ -34,7 +34,7 @@ function runOf(command: readonly string[], isShared = false, speed = 1) {
     log.mockRestore();
   });
   const newClient = (): Client =>
-    clients[clients.push(clientOf(env, new LineAdapter(env, pool, clients.length))) - 1]!;
+    clients[clients.push(createAdapterClient(env, new LineAdapter(env, pool, clients.length))) - 1]!;
   return { newClient, aborted, clock };
 }
 

@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, onTestFinished, test, vi } from 'vitest';
 import type { Completion, Invocation } from '../../../systems/contract.ts';
-import { envOf } from '../../../systems/programs/testing/mock.ts';
+import { envWithPorts } from '../../../systems/programs/testing/mock.ts';
 import { loadClientModule } from './module-client.ts';
 
 /** Resolves with the completion of one operation; rejects with the error that would end the run. */
@@ -17,7 +17,11 @@ async function performOperation(source: string, invocation: Invocation = { f: 'p
   writeFileSync(join(folder, 'mine.mjs'), source);
   const createClient = await loadClientModule(join(folder, 'mine.mjs'), [invocation.f], { level: 'one' });
   return new Promise((resolve, abort) => {
-    createClient({ ...envOf(1, 2), abort }, { bugs: [], options: {} }).invoke(invocation, 60_000, resolve);
+    createClient({ ...envWithPorts(1, 2), abort }, { bugs: [], options: {} }).invoke(
+      invocation,
+      60_000,
+      resolve,
+    );
   });
 }
 

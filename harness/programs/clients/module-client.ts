@@ -2,7 +2,7 @@
 import { inspect } from 'node:util';
 import type { Client, ClientEnv, Completion, SystemConfig } from '../../../systems/contract.ts';
 import type { ProgramEnv } from '../../../systems/program.ts';
-import { clientOf } from '../../../systems/programs/kit/client.ts';
+import { createAdapterClient } from '../../../systems/programs/kit/client.ts';
 import { errorText } from '../../../systems/programs/kit/outcome.ts';
 import { withTimeout } from '../../../systems/programs/wire/within.ts';
 import { SetupError } from '../../hosts/prepare.ts';
@@ -40,7 +40,8 @@ export async function loadClientModule(
   }
   const missing = operations.filter((f) => typeof module[f] !== 'function');
   if (missing.length === 0)
-    return (env) => clientOf(env, new FunctionAdapter(env as ProgramEnv, module, subject, options));
+    return (env) =>
+      createAdapterClient(env, new FunctionAdapter(env as ProgramEnv, module, subject, options));
   const found = Object.keys(module).filter((name) => name !== 'default');
   throw new SetupError(
     `${subject} exports neither \`createClient\` nor a function for ${missing.join(', ')}; it exports ${found.join(', ') || 'nothing'}`,

@@ -2,9 +2,9 @@
 import { expect, test } from 'vitest';
 import { Logs } from '../../../checkers/objects/logs.ts';
 import { judge } from '../../../checkers/testing/judge.ts';
-import { integerJson, integerOf } from '../../../history/numbers.ts';
+import { integerJson, parseInteger } from '../../../history/numbers.ts';
 import type { Op } from '../../../history/op.ts';
-import { randomOf } from '../../../nemesis/random.ts';
+import { createRandom } from '../../../nemesis/random.ts';
 import type { ClientEnv, Completion, Invocation, Json } from '../../../systems/contract.ts';
 import { kafka } from '../../../workloads/maelstrom/kafka.ts';
 import type { MessageBody } from '../../hosts/stdio/message.ts';
@@ -80,12 +80,12 @@ function runKafka(loses: number | undefined): {
     if (type === 'commit_offsets') expect(offsets).not.toEqual({});
     if (type !== 'poll') return { offsets: null };
     const msgs = Object.entries(offsets as MessageBody).map(([polled, from]): [string, Json] => {
-      const next = logs.get(polled)?.find(([offset]) => offset >= integerOf(from)!);
+      const next = logs.get(polled)?.find(([offset]) => offset >= parseInteger(from)!);
       return [polled, next === undefined ? null : [[integerJson(next[0]), next[1]]]];
     });
     return { msgs: Object.fromEntries(msgs) };
   });
-  const generator = kafka.generator({ keys: 2, ops: kafka.functions, writesPerKey: 5 }, randomOf(1));
+  const generator = kafka.generator({ keys: 2, ops: kafka.functions, writesPerKey: 5 }, createRandom(1));
   const history: Op[] = [];
   const run = (invocation: Invocation): void => {
     const completion = invoke(invocation);

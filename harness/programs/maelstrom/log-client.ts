@@ -2,8 +2,8 @@
  * The consumer state of a client of Maelstrom's `kafka` workload. `assign` seeks to the committed offsets, `poll`
  * continues after the last message received, and `poll-all` reads logs from offset 0 to the end.
  */
-import { pairsOf } from '../../../checkers/objects/logs.ts';
-import { integerJson, integerOf } from '../../../history/numbers.ts';
+import { parsePolledPairs } from '../../../checkers/objects/logs.ts';
+import { integerJson, parseInteger } from '../../../history/numbers.ts';
 import type { Completion, Invocation, Json } from '../../../systems/contract.ts';
 import type { MessageBody } from '../../hosts/stdio/message.ts';
 import { keyNumber, type ExpectedResult } from './requests.ts';
@@ -70,7 +70,7 @@ export class LogClient {
       { member: 'offsets', kind: '{ "KEY": OFFSET }' },
       onOk(done, (committed) => {
         const start = (key: string): bigint => {
-          const offset = integerOf((committed as MessageBody)[wireKey(key)]) ?? 0n;
+          const offset = parseInteger((committed as MessageBody)[wireKey(key)]) ?? 0n;
           return offset < 0n ? 0n : offset;
         };
         this.#polledKeys.clear();
@@ -91,7 +91,10 @@ function pollOnce(
   send({ type: 'poll', offsets: offsetsJson(offsets, wireKey) }, expected, (completion) => {
     if (completion.type !== 'ok') return onError(completion);
     const entries = Object.entries(completion.value as MessageBody);
-    onMessages(new Map(entries.map(([key, pairs]) => [historyKey(key), pairsOf(pairs)!])), completion);
+    onMessages(
+      new Map(entries.map(([key, pairs]) => [historyKey(key), parsePolledPairs(pairs)!])),
+      completion,
+    );
   });
 }
 

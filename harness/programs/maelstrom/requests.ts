@@ -1,7 +1,7 @@
 /** The requests of Maelstrom's protocol, by workload function, and the responses that each accepts. */
-import { pairsOf } from '../../../checkers/objects/logs.ts';
+import { parsePolledPairs } from '../../../checkers/objects/logs.ts';
 import { isList, isObject } from '../../../history/json.ts';
-import { integerOf } from '../../../history/numbers.ts';
+import { parseInteger } from '../../../history/numbers.ts';
 import type { Invocation, Json } from '../../../systems/contract.ts';
 import type { MessageBody } from '../../hosts/stdio/message.ts';
 
@@ -28,13 +28,14 @@ const KINDS = {
   'any JSON': (value) => value,
   'any JSON but null': (value) => value ?? undefined,
   'a list': (value) => (value === null ? [] : isList(value) ? value : undefined),
-  'an integer': (value) => (integerOf(value) === undefined ? undefined : value),
+  'an integer': (value) => (parseInteger(value) === undefined ? undefined : value),
   'the sum, an integer': (value) => (Number.isInteger(value) ? value : undefined),
   'the same steps, reads filled in': (value, asked) =>
     matchesInvokedSteps(value ?? [], asked) ? (value ?? []) : undefined,
   '{ "KEY": OFFSET }': (value) =>
-    mapOf(value, (offset) => offset === null || integerOf(offset) !== undefined),
-  '{ "KEY": [[OFFSET, MESSAGE], …] }': (value) => mapOf(value, (pairs) => pairsOf(pairs) !== undefined),
+    mapOf(value, (offset) => offset === null || parseInteger(offset) !== undefined),
+  '{ "KEY": [[OFFSET, MESSAGE], …] }': (value) =>
+    mapOf(value, (pairs) => parsePolledPairs(pairs) !== undefined),
 } satisfies { readonly [kind: string]: (value: Json, invocation: Invocation) => Json | undefined };
 
 /** Returns the result in `response`, or undefined if it is missing or has another shape. */

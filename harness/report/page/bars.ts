@@ -26,7 +26,7 @@ export interface BarOptions {
   /** Text before the label, such as the operation's place in an order. */
   readonly prefix?: string;
   /** The free range of x around the bar. If given, a label that is too long for the bar is put beside it. */
-  readonly room?: readonly [left: number, right: number];
+  readonly freeRange?: readonly [left: number, right: number];
   readonly details: string;
   readonly onSelect: () => void;
 }
@@ -41,18 +41,18 @@ export function detailsOf({ id, process, text, node, from, until }: DrawnOperati
 }
 
 export function bar({ id, text, node }: DrawnOperation, options: BarOptions): SVGElement {
-  const { left, right, row, classes, prefix = '', room, details, onSelect } = options;
+  const { left, right, row, classes, prefix = '', freeRange, details, onSelect } = options;
   const y = row * ROW_HEIGHT;
-  const isNodeShown = node !== null && (room !== undefined || right - left > MIN_WIDTH_FOR_NODE);
+  const isNodeShown = node !== null && (freeRange !== undefined || right - left > MIN_WIDTH_FOR_NODE);
   const label = `${prefix}${isNodeShown ? `${node}: ` : ''}${text}`;
   const inside = { x: left + 5, width: right - left - 8, anchor: 'start' };
   const places =
-    room === undefined || label.length * CHAR_WIDTH <= inside.width
+    freeRange === undefined || label.length * CHAR_WIDTH <= inside.width
       ? [inside]
       : [
           inside,
-          { x: right + 5, width: room[1] - right - 8, anchor: 'start' },
-          { x: left - 5, width: left - room[0] - 8, anchor: 'end' },
+          { x: right + 5, width: freeRange[1] - right - 8, anchor: 'start' },
+          { x: left - 5, width: left - freeRange[0] - 8, anchor: 'end' },
         ];
   const { x, width, anchor } = places.reduce((best, place) => (place.width > best.width ? place : best));
   const shown = truncateToWidth(label, width);
@@ -61,7 +61,7 @@ export function bar({ id, text, node }: DrawnOperation, options: BarOptions): SV
   const backing = { class: 'backing', x: anchor === 'end' ? x + 3 - length : x - 3, width: length };
   const group = svgElement(
     'g',
-    { class: `bar ${classes}`, role: 'button', 'data-id': id, ...(room && { tabindex: 0 }) },
+    { class: `bar ${classes}`, role: 'button', 'data-id': id, ...(freeRange && { tabindex: 0 }) },
     svgElement('title', {}, details),
     ...(x === inside.x ? [] : [svgElement('rect', { ...backing, y: y + 3, height: ROW_HEIGHT - 6 })]),
     svgElement('rect', {

@@ -148,7 +148,7 @@ export class CounterexampleView {
       row,
       classes: until === null ? `${kind} outcome-info` : kind,
       prefix: id === blocked ? '✗ ' : place >= 0 ? `${place + 1}. ` : '',
-      room: [before ? x(from) : LABEL_WIDTH, after ? x(after.from) : width],
+      freeRange: [before ? x(from) : LABEL_WIDTH, after ? x(after.from) : width],
       details: detailsOf(operation),
       onSelect: () => {
         markSelected(this.#frame, (this.#selected = id));

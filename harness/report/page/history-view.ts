@@ -184,7 +184,7 @@ export class HistoryView {
       right,
       row,
       classes: `outcome-${outcome}${isInvolved ? ' involved' : ''}`,
-      ...(isInvolved && { room }),
+      ...(isInvolved && { freeRange: room }),
       details: detailsOf(operation, this.#excerpt.hasTimes),
       onSelect: () => this.#selectOperation(operation),
     });

@@ -51,7 +51,7 @@ export function counterexampleLines(
   const kept = counterexample.operations;
   const needed = kept.filter(isNeeded).length;
   const sorted = [...kept].sort((a, b) => a.invoke - b.invoke);
-  const distinct = withoutAlike(sorted);
+  const distinct = collapseIdentical(sorted);
   const shown = distinct.slice(-MAX_OPERATIONS);
   const alike = sorted.length - distinct.length;
   const enough = needed === 1 ? 'is enough to show it' : 'are enough to show it';
@@ -63,8 +63,8 @@ export function counterexampleLines(
   return [
     ...wrapText(
       needed === kept.length
-        ? `${count(needed)} of the ${count(operations)} operations${namedText(key, kept, model)} ${enough}${size}:`
-        : `${count(kept.length)} of the ${count(operations)} operations${namedText(key, kept, model)} are enough to show it; the proof needs ${count(needed)}, and the rest give context:`,
+        ? `${count(needed)} of the ${count(operations)} operations${keyPhrase(key, kept, model)} ${enough}${size}:`
+        : `${count(kept.length)} of the ${count(operations)} operations${keyPhrase(key, kept, model)} are enough to show it; the proof needs ${count(needed)}, and the rest give context:`,
       columns,
     ),
     ...(distinct.length > shown.length
@@ -80,7 +80,7 @@ export function counterexampleLines(
 }
 
 /** Shortens long series of identical operations to the first few and the last, preserving order. */
-function withoutAlike(operations: readonly OperationDetails[]): readonly OperationDetails[] {
+function collapseIdentical(operations: readonly OperationDetails[]): readonly OperationDetails[] {
   const groups = new Map<string, OperationDetails[]>();
   for (const operation of operations) {
     const said = `${operation.description} ${isNeeded(operation)}`;
@@ -99,7 +99,7 @@ function withoutAlike(operations: readonly OperationDetails[]): readonly Operati
 }
 
 /** Returns a phrase such as ` of key "x"`. For sets and unique IDs, names the element or ID instead. */
-function namedText(key: string, kept: readonly OperationDetails[], model: string): string {
+function keyPhrase(key: string, kept: readonly OperationDetails[], model: string): string {
   if (key === '') return '';
   const own = kept[0]?.key ?? '';
   const [what, name] =

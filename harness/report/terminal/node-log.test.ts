@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { stripVTControlCharacters } from 'node:util';
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import type { RunVerdict } from '../../store/verdict.ts';
-import { nodeWordLines } from './node-log.ts';
+import { nodeLogLines } from './node-log.ts';
 
 let folder: string;
 beforeEach(() => {
@@ -27,13 +27,13 @@ test("a wrong answer is shown with only that node's log around it", () => {
     JSON.stringify({ time: Date.parse(START_TIME) + ms, event: `at ${ms}\u001b[2J` }),
   );
   writeFileSync(join(folder, 'nodes', 'n1', 'node.log'), log.join('\n'));
-  const lines = nodeWordLines(verdictForNode('n1'), folder).map(stripVTControlCharacters);
+  const lines = nodeLogLines(verdictForNode('n1'), folder).map(stripVTControlCharacters);
   expect(lines.slice(0, 2)).toEqual(['', 'Log of n1 around that time:']);
   expect(lines.slice(2).map((line) => line.slice(0, 19))).toEqual([
     '  1.0100 s  at 1010',
     '  1.0500 s  at 1050',
   ]);
   expect(lines.join('')).not.toContain('\u001b');
-  expect(nodeWordLines(verdictForNode(null), folder)).toEqual([]);
-  expect(nodeWordLines(verdictForNode('n2'), folder)).toEqual([]);
+  expect(nodeLogLines(verdictForNode(null), folder)).toEqual([]);
+  expect(nodeLogLines(verdictForNode('n2'), folder)).toEqual([]);
 });

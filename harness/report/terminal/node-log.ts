@@ -13,8 +13,8 @@ const MAX_LINES = 4;
 const MARGIN = 50;
 
 /** `folder` is the run folder. Returns no lines if the node logged nothing at that time. */
-export function nodeWordLines(run: RunVerdict, folder: string): readonly string[] {
-  const wrong = wrongAnswer(run.checks as readonly CheckResult[]);
+export function nodeLogLines(run: RunVerdict, folder: string): readonly string[] {
+  const wrong = findBlockedOperation(run.checks as readonly CheckResult[]);
   if (wrong?.node == null || wrong.completed === null) return [];
   const epoch = logEpochOf(folder, run);
   const [from, until] = [wrong.invoked / 1e6, wrong.completed / 1e6];
@@ -33,7 +33,7 @@ export function nodeWordLines(run: RunVerdict, folder: string): readonly string[
 }
 
 /** Returns the operation that cannot be linearized. */
-function wrongAnswer(checks: readonly CheckResult[]): OperationDetails | undefined {
+function findBlockedOperation(checks: readonly CheckResult[]): OperationDetails | undefined {
   const check = checks.find(({ checker, verdict }) => checker === 'linearizable' && verdict === 'invalid');
   const [key] = (check?.details as LinearizableDetails | null | undefined)?.keys ?? [];
   return key?.counterexample?.operations.find(({ invoke }) => invoke === key.counterexample?.blocked);

@@ -76,7 +76,11 @@ test.each([
     vi.stubEnv('PATH', '');
     onTestFinished(() => void vi.unstubAllEnvs());
     const run = await verdictOf(`${name}-${columns}`, last);
-    const screen = screenOf(verdictLines(run, RUN_FOLDER, { room: { columns, rows } }), columns, rows);
+    const screen = screenOf(
+      verdictLines(run, RUN_FOLDER, { terminalSize: { columns, rows } }),
+      columns,
+      rows,
+    );
     expect(
       screen.some((line) => /^(IN)?VALID, /.test(line)),
       screen.join('\n'),

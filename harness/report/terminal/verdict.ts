@@ -11,11 +11,11 @@ import { SUMMARY_FILE } from '../../hosts/lockstep/protocol.ts';
 import { STACKS_FILE } from '../../hosts/lockstep/stacks/dump.ts';
 import { RunFolder } from '../../store/run-folder.ts';
 import { hasOnlyKnownFindings, type RunVerdict } from '../../store/verdict.ts';
-import { stacksOf } from '../stacks.ts';
+import { readStackLines } from '../stacks.ts';
 import { counterexampleLines } from './counterexample.ts';
 import { debugLines } from './debug-lines.ts';
 import { measureLines } from './measures.ts';
-import { nodeWordLines } from './node-log.ts';
+import { nodeLogLines } from './node-log.ts';
 import { UNLIMITED_SIZE, terminalSizeOf, wrapText, type TerminalSize } from './terminal-size.ts';
 import { printable } from '../../words/printable.ts';
 import { shellWord } from '../../words/shell-words.ts';
@@ -50,7 +50,7 @@ const ROUTINE_CHECKS = ['recovery', 'nodes', 'faults', 'availability', 'stats'];
 export interface VerdictFormat {
   /** Adds the measurement tables, every check and every reproduction command. */
   readonly verbose?: boolean | undefined;
-  readonly room?: TerminalSize;
+  readonly terminalSize?: TerminalSize;
 }
 
 /**
@@ -60,19 +60,19 @@ export interface VerdictFormat {
 export function verdictLines(
   run: RunVerdict,
   folder: string,
-  { verbose = false, room = terminalSizeOf() }: VerdictFormat = {},
+  { verbose = false, terminalSize = terminalSizeOf() }: VerdictFormat = {},
 ): readonly string[] {
   const checks = run.checks as readonly CheckResult[];
   const passed = checks.filter(({ verdict }) => verdict === 'valid');
   if (verbose) {
-    const details = [...measureLines(checks), '', ...checkLines('valid', passed, undefined, room)];
-    return [...details, '', ...answerLines(run, folder, room)];
+    const details = [...measureLines(checks), '', ...checkLines('valid', passed, undefined, terminalSize)];
+    return [...details, '', ...fullVerdictLines(run, folder, terminalSize)];
   }
   const decisive =
     run.verdict === 'valid' ? passed.filter(({ checker }) => !ROUTINE_CHECKS.includes(checker)) : [];
   return [
-    ...findingLines(run, folder, room),
-    ...checkLines('valid', decisive, undefined, room),
+    ...findingLines(run, folder, terminalSize),
+    ...checkLines('valid', decisive, undefined, terminalSize),
     '',
     ...commandLines(run.reproduce.slice(0, 1)),
     ...debugLinesOf(run, folder),
@@ -80,7 +80,11 @@ export function verdictLines(
 }
 
 /** Formats the verdict with every reproduction command and the path of the run folder. */
-export function answerLines(run: RunVerdict, folder: string, room = terminalSizeOf()): readonly string[] {
+export function fullVerdictLines(
+  run: RunVerdict,
+  folder: string,
+  room = terminalSizeOf(),
+): readonly string[] {
   return [
     ...findingLines(run, folder, room),
     '',
@@ -116,14 +120,14 @@ function findingLines(run: RunVerdict, folder: string, room: TerminalSize): read
     `${said}, ${expectationText(run)} · ${count(run.ops)} operations${lowRateWarning(run)}${run.interrupted ? chalk.yellow(' · interrupted') : ''}`,
     ...warningLines(run.checks as readonly CheckResult[], room),
     ...checkLines(run.verdict, against, run.explanation ?? undefined, room),
-    ...nodeWordLines(run, folder),
+    ...nodeLogLines(run, folder),
     ...dumpLines(folder),
     ...signatureLines(run, room),
   ];
 }
 
 function dumpLines(folder: string): readonly string[] {
-  const lines = stacksOf(folder);
+  const lines = readStackLines(folder);
   return lines.length === 0 ? [] : ['', ...lines];
 }
 

@@ -1,6 +1,6 @@
 /** Passes that remove operations, clients and keys. */
 import type { LinearizableDetails } from '../../../checkers/linearizable/linearizable.ts';
-import type { EverywhereDetails } from '../../../checkers/objects/convergence.ts';
+import type { ConvergenceDetails } from '../../../checkers/objects/convergence.ts';
 import type { Plan, PlanOperation } from '../../plan/index.ts';
 import { proofsIn } from '../../report/proofs.ts';
 import { renumberClientsAndKeys, withOperations, withSchedule } from '../change.ts';
@@ -202,7 +202,7 @@ function violationTimeOf(failing: FailingRun): number | undefined {
 function counterexampleOperations({ plan, run }: FailingRun): readonly PlanOperation[] {
   const everywhere = run.checks.find(({ checker }) => checker === 'everywhere')?.details;
   // The cast is safe: `details` has the type that the checker documents for its result.
-  const lost = (everywhere as unknown as EverywhereDetails | null | undefined)?.lost.first[0];
+  const lost = (everywhere as unknown as ConvergenceDetails | null | undefined)?.lost.first[0];
   if (lost !== undefined)
     return listedOperations(plan).filter(
       ({ f, value }) => f === 'add' && JSON.stringify(value) === JSON.stringify(lost.element),

@@ -23,7 +23,7 @@ export function chartLines(
   height: number,
   lanes: number,
 ): readonly Line[] {
-  const slices = slicesOf(picture, Math.max(1, width - LABEL_WIDTH));
+  const slices = chartColumns(picture, Math.max(1, width - LABEL_WIDTH));
   const last = picture.seconds.at(-1);
   const chart = (
     name: string,
@@ -60,7 +60,7 @@ export function chartLines(
 /**
  * Maps the run's seconds to chart columns. A run with more seconds than columns gets one column per second and scrolls.
  */
-function slicesOf({ seconds, faults, plan }: DashboardState, room: number): readonly ChartColumn[] {
+function chartColumns({ seconds, faults, plan }: DashboardState, room: number): readonly ChartColumn[] {
   const shown = seconds.slice(-room);
   const total = Math.min(room, Math.max(shown.length, Math.ceil((plan?.time ?? 0) / 1000)));
   const columnOf = (index: number): number => Math.floor((index * room) / total);

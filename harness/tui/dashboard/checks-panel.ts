@@ -8,12 +8,12 @@ export function checksLine(picture: DashboardState): Line {
   return [span(' checks ', 'title'), ...onlineCheckSummary(picture)];
 }
 
-function onlineCheckSummary({ plan, watched, watchLost, violation }: DashboardState): Line {
-  if (watchLost !== undefined) return [span('! live checking stopped; checked after the run', 'bad')];
-  if (!isWatched(plan?.checks)) return [span('checked after the run', 'dim')];
-  if (watched === undefined) return [span('watching, nothing checked yet', 'dim')];
-  const at = `op ${count(watched.op + 1)} of ${count(watched.recorded)}`;
-  const keys = keysText(watched);
+function onlineCheckSummary({ plan, onlineProgress, onlineCheckError, violation }: DashboardState): Line {
+  if (onlineCheckError !== undefined) return [span('! live checking stopped; checked after the run', 'bad')];
+  if (!hasOnlineCheck(plan?.checks)) return [span('checked after the run', 'dim')];
+  if (onlineProgress === undefined) return [span('watching, nothing checked yet', 'dim')];
+  const at = `op ${count(onlineProgress.op + 1)} of ${count(onlineProgress.recorded)}`;
+  const keys = keysText(onlineProgress);
   return [
     span(keys && `${keys}; `),
     ...(violation === undefined
@@ -22,7 +22,7 @@ function onlineCheckSummary({ plan, watched, watchLost, violation }: DashboardSt
   ];
 }
 
-function keysText({ keys, explained, undecided }: NonNullable<DashboardState['watched']>): string {
+function keysText({ keys, explained, undecided }: NonNullable<DashboardState['onlineProgress']>): string {
   if (keys === 0) return '';
   const gaveUp = undecided > 0 ? `, ${undecided} undecided` : '';
   return `${explained} of ${plural(keys, 'key')} proven${gaveUp}`;
@@ -30,26 +30,27 @@ function keysText({ keys, explained, undecided }: NonNullable<DashboardState['wa
 
 /** Returns the full panel, with one line per check. */
 export function checkLines(picture: DashboardState): readonly Line[] {
-  const { plan, watched } = picture;
+  const { plan, onlineProgress } = picture;
   const isProgram = (plan?.system.described ?? plan?.system.extension) !== undefined;
   const lines = (plan?.checks ?? []).map((check): Line => {
     const isWatchedNow =
       !(isProgram && check === 'invariants') &&
       ONLINE_CHECKS.includes(check) &&
-      watched !== undefined &&
-      picture.watchLost === undefined;
+      onlineProgress !== undefined &&
+      picture.onlineCheckError === undefined;
     const text = isWatchedNow
       ? check === 'linearizable'
-        ? `every completion is checked against all possible orders; ${keysText(watched) || 'no key yet'}`
+        ? `every completion is checked against all possible orders; ${keysText(onlineProgress) || 'no key yet'}`
         : 'checked against the status of every node, four times a second'
       : 'checked after the run';
     return [span(` ${check}  `, 'bold'), span(text)];
   });
   const at: Line =
-    watched === undefined
+    onlineProgress === undefined
       ? []
-      : [span(` reached op ${count(watched.op + 1)} of ${count(watched.recorded)} recorded`)];
-  const lost: Line = picture.watchLost === undefined ? [] : [span(` ! ${picture.watchLost}`, 'bad')];
+      : [span(` reached op ${count(onlineProgress.op + 1)} of ${count(onlineProgress.recorded)} recorded`)];
+  const lost: Line =
+    picture.onlineCheckError === undefined ? [] : [span(` ! ${picture.onlineCheckError}`, 'bad')];
   return [
     ...lines,
     ...[at, lost].filter((one) => one.length > 0),
@@ -60,6 +61,6 @@ export function checkLines(picture: DashboardState): readonly Line[] {
 
 const ONLINE_CHECKS: readonly string[] = ['linearizable', 'invariants'];
 
-function isWatched(checks: readonly string[] = []): boolean {
+function hasOnlineCheck(checks: readonly string[] = []): boolean {
   return checks.some((check) => ONLINE_CHECKS.includes(check));
 }

@@ -8,7 +8,7 @@ import { systemOf } from '../../programs/system-of.ts';
 import type { Size, View } from '../screen.ts';
 import type { KeyName } from '../keys.ts';
 import type { Line } from '../spans.ts';
-import { frameOf, type Frame } from './frame.ts';
+import { renderFrame, type Frame } from './frame.ts';
 import type { ManualFaultKind } from '../../faults/manual.ts';
 import { faultMenu } from './fault-menu.ts';
 import { LogTail } from './log-tail.ts';
@@ -20,9 +20,9 @@ const FRAME_MS = 100;
 const DECISION_TIMEOUT_MS = 10_000;
 
 export interface DashboardOptions {
-  /** The 1-based number of this run out of `turns`. */
-  readonly turn: number;
-  readonly turns: number;
+  /** The 1-based number of this run out of `runCount`. */
+  readonly runNumber: number;
+  readonly runCount: number;
   /** Called on Ctrl-C. */
   readonly onInterrupt: () => void;
 }
@@ -87,21 +87,21 @@ export class Dashboard implements View {
   }
 
   frame({ columns, rows }: Size): readonly Line[] {
-    const { turn, turns } = this.#options;
+    const { runNumber, runCount } = this.#options;
     const picture = this.#state;
     const node = picture.nodes[this.#ui.node]?.node;
     const isLogShown = this.#ui.tab === 'log' || columns >= 120;
-    const frame = frameOf(
+    const frame = renderFrame(
       {
-        turn,
-        turns,
-        picture,
+        runNumber,
+        runCount,
+        state: picture,
         ui: this.#ui,
         menu: this.#menu,
         now: picture.phase === 'judging' || picture.phase === 'judged' ? picture.ms : this.#elapsed(),
         log: (isLogShown && node !== undefined && this.#tail?.linesOf(node)) || [],
         epoch: Date.now() - this.#elapsed(),
-        endsIn: this.#pendingPrompt && this.#pendingPrompt.until - performance.now(),
+        autoStopMs: this.#pendingPrompt && this.#pendingPrompt.until - performance.now(),
       },
       columns,
       rows,
@@ -111,7 +111,7 @@ export class Dashboard implements View {
   }
 
   key(name: KeyName): void {
-    const seen = { picture: this.#state, menu: this.#menu, ...this.#frame };
+    const seen = { state: this.#state, menu: this.#menu, ...this.#frame };
     const { ui, action } = handleKey(this.#ui, name, seen);
     this.#ui = ui;
     if (action !== undefined) this.#performAction(action);
@@ -169,7 +169,7 @@ export class Dashboard implements View {
 
   /** Asks the user whether to stop after a violation. With several plans to run, stops without asking. */
   #askWhetherToStop(): Promise<boolean> {
-    if (this.#options.turns > 1) {
+    if (this.#options.runCount > 1) {
       this.#ui = { ...this.#ui, decision: 'stop' };
       return Promise.resolve(true);
     }

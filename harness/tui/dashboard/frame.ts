@@ -1,6 +1,6 @@
 /** Lays out the dashboard for terminals of 80×24 and larger. A pure function from state to lines. */
 import { keyBar, type KeyHint } from '../key-bar.ts';
-import { topOf, type Scroll } from '../scroll.ts';
+import { firstVisibleIndex, type Scroll } from '../scroll.ts';
 import { sideBySide, line, span, type Line, widthOf } from '../spans.ts';
 import { chartLines } from './charts.ts';
 import { checkLines, checksLine } from './checks-panel.ts';
@@ -17,14 +17,14 @@ import { isRunActive, tabsOf, type Tab, type Ui } from './ui.ts';
 import { violationLines } from './violation-panel.ts';
 
 export interface FrameInput extends RunPosition {
-  readonly picture: DashboardState;
+  readonly state: DashboardState;
   readonly ui: Ui;
   readonly menu: readonly ManualFaultKind[];
   /** The selected node's log, and the start of the run as a Unix time in ms. */
   readonly log: readonly string[];
   readonly epoch: number;
   /** The ms until the run stops automatically after a violation. */
-  readonly endsIn: number | undefined;
+  readonly autoStopMs: number | undefined;
 }
 
 export interface Frame {
@@ -38,28 +38,28 @@ export interface Frame {
 const MIN_PANEL_HEIGHT = 3;
 const PANEL_GAP = 2;
 
-export function frameOf(scene: FrameInput, columns: number, rows: number): Frame {
-  const { picture, ui } = scene;
+export function renderFrame(scene: FrameInput, columns: number, rows: number): Frame {
+  const { state, ui } = scene;
   const room = Math.max(0, rows - 1);
   const bar = keyBar(hintsOf(scene), columns);
-  const head = headerLines(picture, scene, columns);
+  const head = headerLines(state, scene, columns);
   if (ui.overlay.kind === 'help') {
     const height = Math.max(0, room - head.length);
-    const { shown, length } = windowOf(toLazyLines(helpLines()), ui.overlay.scroll, height);
+    const { shown, length } = visibleLines(toLazyLines(helpLines()), ui.overlay.scroll, height);
     return { lines: [...padToHeight([...head, ...shown], room), bar], length, height };
   }
   const nodes = nodesSection(
-    picture,
+    state,
     columns,
     Math.max(MIN_PANEL_HEIGHT + 1, room - head.length - 5 - 1 - MIN_PANEL_HEIGHT),
   );
   // The lines left after the minimum layout: three charts, a fault row, the legend, the checks and the tab bar.
   const spare = room - head.length - nodes.length - 3 - 1 - 1 - 1 - 1 - MIN_PANEL_HEIGHT;
   // The charts take about half of the spare lines, or less if the explanation of a violation needs the room.
-  const chartHeight = 1 + Math.floor(Math.max(0, spare) / (picture.violation ? 12 : 6));
+  const chartHeight = 1 + Math.floor(Math.max(0, spare) / (state.violation ? 12 : 6));
   const lanes = Math.max(1, Math.min(8, spare - 1));
-  const charts = spare < -1 ? [] : chartLines(picture, columns, chartHeight, lanes);
-  const top = [...head, ...nodes, ...charts, checksLine(picture)].slice(
+  const charts = spare < -1 ? [] : chartLines(state, columns, chartHeight, lanes);
+  const top = [...head, ...nodes, ...charts, checksLine(state)].slice(
     0,
     Math.max(0, room - MIN_PANEL_HEIGHT),
   );
@@ -95,7 +95,7 @@ function toLazyLines(lines: readonly Line[]): LazyLines {
 }
 
 function bottomSection(scene: FrameInput, columns: number, height: number): Frame {
-  const { picture, ui, menu } = scene;
+  const { state, ui, menu } = scene;
   const { overlay } = ui;
   if (overlay.kind === 'menu') {
     const lines = menuLines(overlay, menu);
@@ -106,14 +106,14 @@ function bottomSection(scene: FrameInput, columns: number, height: number): Fram
   const isWide = columns >= 120;
   const tab = isWide && ui.tab === 'faults' ? undefined : ui.tab;
   if (!isWide) {
-    const { shown, length } = windowOf(panelOf(ui.tab, scene, columns), ui.scrolls[ui.tab], height);
+    const { shown, length } = visibleLines(renderPanel(ui.tab, scene, columns), ui.scrolls[ui.tab], height);
     return { lines: [tabBar(scene), ...shown], length, height };
   }
   // Wide layout: the timeline on the left and a second panel on the right. Keys scroll the selected one.
   const left = Math.floor(columns / 2);
-  const other: Tab = tab ?? (picture.violation ? 'violation' : 'log');
-  const faults = windowOf(panelOf('faults', scene, left - PANEL_GAP), ui.scrolls.faults, height);
-  const beyond = windowOf(panelOf(other, scene, columns - left), ui.scrolls[other], height);
+  const other: Tab = tab ?? (state.violation ? 'violation' : 'log');
+  const faults = visibleLines(renderPanel('faults', scene, left - PANEL_GAP), ui.scrolls.faults, height);
+  const beyond = visibleLines(renderPanel(other, scene, columns - left), ui.scrolls[other], height);
   const lines = sideBySide([
     { lines: faults.shown, width: left },
     { lines: beyond.shown, width: columns - left },
@@ -125,82 +125,82 @@ function bottomSection(scene: FrameInput, columns: number, height: number): Fram
   };
 }
 
-function panelOf(tab: Tab, { picture, ui, log, epoch, endsIn }: FrameInput, width: number): LazyLines {
+function renderPanel(tab: Tab, { state, ui, log, epoch, autoStopMs }: FrameInput, width: number): LazyLines {
   switch (tab) {
     case 'faults':
-      return { length: picture.timeline.length, at: (index) => timelineLine(picture.timeline[index]!) };
+      return { length: state.timeline.length, at: (index) => timelineLine(state.timeline[index]!) };
     case 'log':
       return log.length === 0
         ? toLazyLines([line('  nothing logged yet', 'dim')])
         : { length: log.length, at: (index) => logLine(log[index]!, epoch) };
     case 'checks':
-      return toLazyLines(checkLines(picture));
+      return toLazyLines(checkLines(state));
     case 'violation':
-      return toLazyLines(violationLines(picture, ui.decision, endsIn, width));
+      return toLazyLines(violationLines(state, ui.decision, autoStopMs, width));
   }
 }
 
-function windowOf(
+function visibleLines(
   { length, at }: LazyLines,
   scroll: Scroll,
   height: number,
 ): { readonly shown: readonly Line[]; readonly length: number } {
-  const top = topOf(scroll, length, height);
+  const top = firstVisibleIndex(scroll, length, height);
   const count = Math.max(0, Math.min(height, length - top));
   return { shown: Array.from({ length: count }, (_, row) => at(top + row)), length };
 }
 
 /** Renders the tab bar: `─ [1 faults]  2 log n1  3 checks`. Brackets mark the selected tab even without color. */
-function tabBar({ picture, ui }: FrameInput): Line {
-  const tabs = tabsOf(picture).map((tab, at) => {
-    const what = tab === 'log' ? `log ${picture.nodes[ui.node]?.node ?? ''}` : tab;
+function tabBar({ state, ui }: FrameInput): Line {
+  const tabs = tabsOf(state).map((tab, at) => {
+    const what = tab === 'log' ? `log ${state.nodes[ui.node]?.node ?? ''}` : tab;
     const name = `${at + 1} ${what}`;
     return tab === ui.tab ? span(`[${name}] `, 'title') : span(` ${name}  `, 'dim');
   });
   return [span('─ ', 'dim'), ...tabs];
 }
 
-function hintsOf({ picture, ui }: FrameInput): readonly KeyHint[] {
-  if (ui.hint !== undefined) return [{ key: '!', does: ui.hint }];
+function hintsOf({ state, ui }: FrameInput): readonly KeyHint[] {
+  if (ui.hint !== undefined) return [{ key: '!', description: ui.hint }];
   switch (ui.overlay.kind) {
     case 'help':
       return [
-        { key: '↑↓', does: 'scroll' },
-        { key: 'any other key', does: 'back' },
+        { key: '↑↓', description: 'scroll' },
+        { key: 'any other key', description: 'back' },
       ];
     case 'menu':
       return [
-        { key: '↑↓', does: 'choose' },
-        { key: 'enter', does: ui.overlay.of === undefined ? 'next' : 'start the fault' },
-        { key: 'esc', does: 'back' },
+        { key: '↑↓', description: 'choose' },
+        { key: 'enter', description: ui.overlay.of === undefined ? 'next' : 'start the fault' },
+        { key: 'esc', description: 'back' },
       ];
     case 'confirm-end':
       return [
-        { key: 'y', does: 'end the run now: heal, read, check' },
-        { key: 'any other key', does: 'continue' },
+        { key: 'y', description: 'end the run now: heal, read, check' },
+        { key: 'any other key', description: 'continue' },
       ];
     case 'none':
   }
-  const decides = picture.violation !== undefined && ui.decision === 'asked' && isRunActive(picture);
+  const decides = state.violation !== undefined && ui.decision === 'asked' && isRunActive(state);
   return [
     ...(decides
       ? [
-          { key: 's', does: 'stop' },
-          { key: 'c', does: 'continue' },
-          { key: 'i', does: 'inspect' },
+          { key: 's', description: 'stop' },
+          { key: 'c', description: 'continue' },
+          { key: 'i', description: 'inspect' },
         ]
       : []),
-    { key: '1-4', does: 'panels' },
-    { key: '↑↓', does: 'scroll' },
-    ...(picture.phase === 'running'
+    { key: '1-4', description: 'panels' },
+    { key: '↑↓', description: 'scroll' },
+    ...(state.phase === 'running'
       ? [
-          { key: 'p', does: picture.paused ? 'resume' : 'pause' },
-          manualFault(picture) ? { key: 'h', does: 'heal' } : { key: 'f', does: 'fault' },
-          { key: 'e', does: 'end' },
+          { key: 'p', description: state.paused ? 'resume' : 'pause' },
+          manualFault(state) ? { key: 'h', description: 'heal' } : { key: 'f', description: 'fault' },
+          { key: 'e', description: 'end' },
         ]
       : []),
-    { key: '?', does: 'help' },
-    { key: '^C', does: 'abort' },
+    { key: '?', description: 'help' },
+    { key: '^C', description: 'abort' },
   ];
 }
 

@@ -4,9 +4,9 @@ import { fitToWidth, span, widthOf, type Line, type Span } from '../spans.ts';
 import type { Phase, DashboardState } from './state.ts';
 
 export interface RunPosition {
-  /** The 1-based number of this run out of `turns`. */
-  readonly turn: number;
-  readonly turns: number;
+  /** The 1-based number of this run out of `runCount`. */
+  readonly runNumber: number;
+  readonly runCount: number;
   /** The current time in ms since the start of the run. */
   readonly now: number;
 }
@@ -24,7 +24,7 @@ const BAR_WIDTH = 12;
 
 export function headerLines(
   picture: DashboardState,
-  { turn, turns, now }: RunPosition,
+  { runNumber, runCount, now }: RunPosition,
   width: number,
 ): readonly Line[] {
   const { plan, totals, phase, paused, violation } = picture;
@@ -36,7 +36,7 @@ export function headerLines(
     span(` · seed ${plan?.seed ?? ''}`),
     ...(bugs.length > 0 ? [span(` · bug ${bugs.join(', ')}`, 'fault')] : []),
   ];
-  const which = turns > 1 ? [span(`plan ${turn} of ${turns} `, 'bold')] : [];
+  const which = runCount > 1 ? [span(`plan ${runNumber} of ${runCount} `, 'bold')] : [];
   const { ok, fail, info } = totals;
   const doing: Span =
     paused && phase === 'running'
@@ -66,9 +66,9 @@ export function headerLines(
   ];
 }
 
-function progressBar({ plan, upAt }: DashboardState, now: number): Line {
+function progressBar({ plan, nodesUpAt }: DashboardState, now: number): Line {
   const time = plan?.time ?? 0;
-  const elapsed = upAt === undefined ? 0 : Math.max(0, now - upAt);
+  const elapsed = nodesUpAt === undefined ? 0 : Math.max(0, now - nodesUpAt);
   const full = time > 0 ? Math.min(BAR_WIDTH, Math.round((elapsed / time) * BAR_WIDTH)) : 0;
   const seconds = (ms: number): string => (ms / 1000).toFixed(1);
   return [

@@ -2,7 +2,7 @@
 import { line, span, type Line } from '../spans.ts';
 import { LETTERS_TEXT } from './fault-views.ts';
 
-const KEYS: readonly (readonly [key: string, does: string])[] = [
+const KEYS: readonly (readonly [key: string, description: string])[] = [
   ['1 2 3 4, tab', 'panels: faults, node log, checks, violation'],
   ['↑ ↓ PgUp PgDn', 'scroll; Home goes to the start, End follows new lines'],
   ['← →', 'show the log of the previous or next node'],

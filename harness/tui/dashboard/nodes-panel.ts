@@ -17,17 +17,17 @@ const STATUS_COLUMNS: readonly StatusColumn[] = [
   {
     title: 'role',
     render: (text, style) => cell(text, 11, style),
-    textOf: ({ role }, { answers }) => `${role}${answers ? '' : '?'}`,
+    textOf: ({ role }, { isResponsive }) => `${role}${isResponsive ? '' : '?'}`,
   },
   {
     title: 'term',
     render: (text, style) => numberCell(text, 6, style),
-    textOf: ({ term }) => numberOf(term),
+    textOf: ({ term }) => formatNumber(term),
   },
   {
     title: 'commit',
     render: (text, style) => numberCell(text, 9, style),
-    textOf: ({ commit }) => numberOf(commit),
+    textOf: ({ commit }) => formatNumber(commit),
   },
   {
     title: 'follows',
@@ -47,7 +47,7 @@ export function nodeTable({ nodes, links, phase }: DashboardState): readonly Lin
     const { sign, word, style } =
       phase === 'starting' ? STARTING_STATE : stateOf(node, connectivityOf(node.node, names, links));
     // The last status of an unresponsive node is dimmed, because it may be out of date.
-    const statusStyle: Style = node.answers ? 'plain' : 'dim';
+    const statusStyle: Style = node.isResponsive ? 'plain' : 'dim';
     return [
       span(`${sign} `, style),
       cell(node.node, 5, 'bold'),
@@ -62,7 +62,7 @@ export function nodeTable({ nodes, links, phase }: DashboardState): readonly Lin
 
 const STARTING_STATE = { sign: '·', word: 'starting', style: 'dim' } as const;
 
-function numberOf(value: number | undefined): string | undefined {
+function formatNumber(value: number | undefined): string | undefined {
   return value === undefined ? undefined : count(value);
 }
 
@@ -72,13 +72,13 @@ function leaderLabel({ node }: NodeView, leader: string | null): string {
 }
 
 function stateOf(
-  { state, answers, status }: NodeView,
+  { state, isResponsive, status }: NodeView,
   reach: Connectivity,
 ): { readonly sign: string; readonly word: string; readonly style: Style } {
   if (state === 'paused') return { sign: '‖', word: 'paused', style: 'fault' };
   if (state === 'down') return { sign: '✗', word: 'down', style: 'fault' };
   if (state !== 'up') return { sign: '✗', word: state, style: 'bad' };
   if (reach !== 'whole' && reach !== 'partly') return { sign: '○', word: reach, style: 'fault' };
-  if (!answers && status !== undefined) return { sign: '●', word: 'no answer', style: 'unsure' };
+  if (!isResponsive && status !== undefined) return { sign: '●', word: 'no answer', style: 'unsure' };
   return { sign: reach === 'partly' ? '◐' : '●', word: 'up', style: 'good' };
 }

@@ -1,7 +1,7 @@
 import { beforeAll, expect, test } from 'vitest';
 import type { RunEvent } from '../../runner/events.ts';
 import type { Plan } from '../../plan/index.ts';
-import { fault, look, sceneOf, second, stagedPlan } from './fixtures/scenes.ts';
+import { fault, statusEvent, sceneEvents, secondEvent, stagedPlan } from './fixtures/scenes.ts';
 import { faultsDuring } from './fault-views.ts';
 import { manualFault, INITIAL_STATE, stateAfter, type DashboardState } from './state.ts';
 import { connectivityOf } from './connectivity.ts';
@@ -16,8 +16,8 @@ const applyEvents = (events: readonly RunEvent[], before = INITIAL_STATE): Dashb
 
 test('totals, rates and the clock are updated each second, and the number of stored seconds is bounded', () => {
   const picture = applyEvents([
-    ...sceneOf('calm', plan, '/run'),
-    ...Array.from({ length: 8000 }, (_, i) => second(i + 9)),
+    ...sceneEvents('calm', plan, '/run'),
+    ...Array.from({ length: 8000 }, (_, i) => secondEvent(i + 9)),
   ]);
   expect(picture.seconds).toHaveLength(7200);
   expect(picture.seconds.at(-1)!.ms).toBe(picture.ms);
@@ -27,23 +27,27 @@ test('totals, rates and the clock are updated each second, and the number of sto
 });
 
 test('a node that stops answering keeps its last status, marked as stale', () => {
-  const calm = applyEvents(sceneOf('calm', plan, '/run'));
+  const calm = applyEvents(sceneEvents('calm', plan, '/run'));
   const silent: RunEvent = {
     kind: 'look',
     look: { node: 'n2', state: 'paused', status: undefined },
     ms: 9000,
   };
   const [, n2] = applyEvents([silent], calm).nodes;
-  expect(n2).toMatchObject({ state: 'paused', answers: false, status: { role: 'follower', leader: 'n1' } });
-  const back = applyEvents([silent, look('n2', 9500, { term: 4 })], calm).nodes[1];
-  expect(back).toMatchObject({ state: 'up', answers: true, status: { term: 4 } });
+  expect(n2).toMatchObject({
+    state: 'paused',
+    isResponsive: false,
+    status: { role: 'follower', leader: 'n1' },
+  });
+  const back = applyEvents([silent, statusEvent('n2', 9500, { term: 4 })], calm).nodes[1];
+  expect(back).toMatchObject({ state: 'up', isResponsive: true, status: { term: 4 } });
 });
 
 test('node states after a fault are shown before the next status sample', () => {
-  const calm = applyEvents(sceneOf('calm', plan, '/run'));
+  const calm = applyEvents(sceneEvents('calm', plan, '/run'));
   const states = [{ node: 'n2', state: 'down' as const }];
   const down = applyEvents([{ kind: 'states', states, ms: 9000 }], calm);
-  expect(down.nodes[1]).toMatchObject({ state: 'down', answers: false, status: { role: 'follower' } });
+  expect(down.nodes[1]).toMatchObject({ state: 'down', isResponsive: false, status: { role: 'follower' } });
   expect(down.nodes[0]).toEqual(calm.nodes[0]);
 });
 
@@ -85,9 +89,9 @@ test('a manual fault is tracked from its request until it is healed', () => {
 test('seconds in which the workload was paused are marked as paused', () => {
   const picture = applyEvents([
     { kind: 'workload', paused: true, ms: 1000 },
-    second(1),
+    secondEvent(1),
     { kind: 'workload', paused: false, ms: 2000 },
-    second(2),
+    secondEvent(2),
   ]);
   expect(picture.seconds.map(({ paused }) => paused)).toEqual([true, false]);
 });

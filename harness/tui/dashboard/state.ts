@@ -24,7 +24,7 @@ export interface NodeView {
   readonly state: NodeState;
   /** The node's last reported status, and whether it responded to the latest probe. */
   readonly status: ProgramStatus | undefined;
-  readonly answers: boolean;
+  readonly isResponsive: boolean;
 }
 
 /** The statistics of one second. `ms` is the end of that second. */
@@ -42,7 +42,7 @@ export interface TimelineLine {
 export interface ShownViolation extends SeenViolation {
   readonly ms: number;
   /** Whether the plan stops the run on a violation. */
-  readonly stops: boolean;
+  readonly stopsRun: boolean;
 }
 
 export interface DashboardState {
@@ -51,7 +51,7 @@ export interface DashboardState {
   readonly phase: Phase;
   /** The time of the latest event and the time at which all nodes were up, in ms since the start. */
   readonly ms: number;
-  readonly upAt: number | undefined;
+  readonly nodesUpAt: number | undefined;
   readonly nodes: readonly NodeView[];
   readonly links: readonly BrokenLink[];
   readonly seconds: readonly SecondView[];
@@ -60,8 +60,8 @@ export interface DashboardState {
   readonly faults: readonly FaultView[];
   readonly timeline: readonly TimelineLine[];
   readonly paused: boolean;
-  readonly watched: (OnlineThreadProgress & { readonly recorded: number }) | undefined;
-  readonly watchLost: string | undefined;
+  readonly onlineProgress: (OnlineThreadProgress & { readonly recorded: number }) | undefined;
+  readonly onlineCheckError: string | undefined;
   readonly violation: ShownViolation | undefined;
   readonly explanation: Explanation | undefined;
 }
@@ -71,7 +71,7 @@ export const INITIAL_STATE: DashboardState = {
   folder: '',
   phase: 'starting',
   ms: 0,
-  upAt: undefined,
+  nodesUpAt: undefined,
   nodes: [],
   links: [],
   seconds: [],
@@ -79,8 +79,8 @@ export const INITIAL_STATE: DashboardState = {
   faults: [],
   timeline: [],
   paused: false,
-  watched: undefined,
-  watchLost: undefined,
+  onlineProgress: undefined,
+  onlineCheckError: undefined,
   violation: undefined,
   explanation: undefined,
 };
@@ -99,7 +99,7 @@ function applyEvent(before: DashboardState, event: RunEvent): DashboardState {
         node,
         state: 'down',
         status: undefined,
-        answers: false,
+        isResponsive: false,
       }));
       return { ...before, plan: event.plan, folder: event.folder, nodes };
     }
@@ -111,7 +111,7 @@ function applyEvent(before: DashboardState, event: RunEvent): DashboardState {
       return withNote(before, before.ms, event.text);
     case 'up': {
       const nodes = before.nodes.map((one) => ({ ...one, state: 'up' as const }));
-      return withNote({ ...before, phase: 'running', upAt: event.ms, nodes }, event.ms, 'all nodes up');
+      return withNote({ ...before, phase: 'running', nodesUpAt: event.ms, nodes }, event.ms, 'all nodes up');
     }
     case 'first-op':
       return withNote(before, event.ms, 'first operation answered');
@@ -127,7 +127,9 @@ function applyEvent(before: DashboardState, event: RunEvent): DashboardState {
     }
     case 'host': {
       const { node, state, reason } = event.event;
-      const nodes = before.nodes.map((one) => (one.node === node ? { ...one, state, answers: false } : one));
+      const nodes = before.nodes.map((one) =>
+        one.node === node ? { ...one, state, isResponsive: false } : one,
+      );
       return withNote({ ...before, nodes }, event.ms, `✗ ${node} ${state}: ${reason}`, 'bad');
     }
     case 'misfit':
@@ -136,7 +138,7 @@ function applyEvent(before: DashboardState, event: RunEvent): DashboardState {
       const { node, state, status } = event.look;
       const nodes = before.nodes.map((one) =>
         one.node === node
-          ? { node, state, status: status ?? one.status, answers: status !== undefined }
+          ? { node, state, status: status ?? one.status, isResponsive: status !== undefined }
           : one,
       );
       return { ...before, nodes };
@@ -145,17 +147,17 @@ function applyEvent(before: DashboardState, event: RunEvent): DashboardState {
       const known = new Map(event.states.map(({ node, state }) => [node, state]));
       const nodes = before.nodes.map((one) => {
         const state = known.get(one.node) ?? one.state;
-        return state === one.state ? one : { ...one, state, answers: false };
+        return state === one.state ? one : { ...one, state, isResponsive: false };
       });
       return { ...before, nodes };
     }
     case 'links':
       return { ...before, links: event.links };
     case 'watched':
-      return { ...before, watched: { ...event.progress, recorded: event.recorded } };
+      return { ...before, onlineProgress: { ...event.progress, recorded: event.recorded } };
     case 'watch-lost':
       return withNote(
-        { ...before, watchLost: event.reason },
+        { ...before, onlineCheckError: event.reason },
         event.ms,
         `! live checking stopped; the history is checked when the run ends: ${event.reason}`,
         'bad',
@@ -169,7 +171,7 @@ function applyEvent(before: DashboardState, event: RunEvent): DashboardState {
     case 'ending':
       return withNote({ ...before, phase: 'ending' }, event.ms, 'ending early, by hand');
     case 'violation': {
-      const violation = { ...event.violation, ms: event.ms, stops: event.stops };
+      const violation = { ...event.violation, ms: event.ms, stopsRun: event.stops };
       return withNote(
         { ...before, violation },
         event.ms,

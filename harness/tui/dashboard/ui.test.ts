@@ -1,7 +1,7 @@
 import { beforeAll, expect, test } from 'vitest';
 import type { Plan } from '../../plan/index.ts';
 import { faultMenu } from './fault-menu.ts';
-import { NODES, sceneOf, stagedPlan } from './fixtures/scenes.ts';
+import { NODES, sceneEvents, stagedPlan } from './fixtures/scenes.ts';
 import { INITIAL_STATE, stateAfter, type DashboardState } from './state.ts';
 import { INITIAL_UI, handleKey, uiForState, type UiAction, type Ui } from './ui.ts';
 
@@ -10,8 +10,8 @@ beforeAll(async () => {
   plan = await stagedPlan();
 });
 
-const stateOfScene = (scene: Parameters<typeof sceneOf>[0]): DashboardState =>
-  sceneOf(scene, plan, '/run').reduce(stateAfter, INITIAL_STATE);
+const stateOfScene = (scene: Parameters<typeof sceneEvents>[0]): DashboardState =>
+  sceneEvents(scene, plan, '/run').reduce(stateAfter, INITIAL_STATE);
 const menu = faultMenu({ nodes: NODES, leaderRole: 'leader' });
 
 /** Presses the keys in turn, and returns the resulting UI state and the actions that were triggered. */
@@ -23,7 +23,7 @@ function pressKeys(
   const actions: UiAction[] = [];
   let ui = from;
   for (const key of keys) {
-    const { ui: next, action } = handleKey(ui, key, { picture, menu, length: 100, height: 10 });
+    const { ui: next, action } = handleKey(ui, key, { state: picture, menu, length: 100, height: 10 });
     ui = next;
     if (action !== undefined) actions.push(action);
   }

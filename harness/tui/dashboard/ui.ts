@@ -48,7 +48,7 @@ export type UiAction =
 
 /** What is on the screen when a key is pressed. */
 export interface ScreenContext {
-  readonly picture: DashboardState;
+  readonly state: DashboardState;
   readonly menu: readonly ManualFaultKind[];
   /** The total and visible line counts of the scrollable panel. */
   readonly length: number;
@@ -78,11 +78,11 @@ export function handleKey(before: Ui, key: KeyName, seen: ScreenContext): KeyRes
 }
 
 function pressWithoutOverlay(ui: Ui, key: KeyName, seen: ScreenContext): KeyResult {
-  const { picture } = seen;
-  const tabs = tabsOf(picture);
+  const { state } = seen;
+  const tabs = tabsOf(state);
   const moved = applyScrollKey(ui.scrolls[ui.tab], key, seen.length, seen.height);
   if (moved !== undefined) return { ui: { ...ui, scrolls: { ...ui.scrolls, [ui.tab]: moved } } };
-  const decides = picture.violation !== undefined && ui.decision === 'asked' && isRunActive(picture);
+  const decides = state.violation !== undefined && ui.decision === 'asked' && isRunActive(state);
   switch (key) {
     case '1':
     case '2':
@@ -96,27 +96,26 @@ function pressWithoutOverlay(ui: Ui, key: KeyName, seen: ScreenContext): KeyResu
     }
     case 'left':
     case 'right': {
-      const count = Math.max(1, picture.nodes.length);
+      const count = Math.max(1, state.nodes.length);
       const node = (ui.node + (key === 'right' ? 1 : count - 1)) % count;
       return { ui: { ...ui, tab: 'log', node, scrolls: { ...ui.scrolls, log: FOLLOW_END } } };
     }
     case '?':
       return { ui: { ...ui, overlay: { kind: 'help', scroll: AT_TOP } } };
     case 'p':
-      if (picture.phase !== 'running') return { ui: { ...ui, hint: 'there is no workload to pause now' } };
-      return { ui, action: { kind: picture.paused ? 'resume' : 'pause' } };
+      if (state.phase !== 'running') return { ui: { ...ui, hint: 'there is no workload to pause now' } };
+      return { ui, action: { kind: state.paused ? 'resume' : 'pause' } };
     case 'f':
-      if (picture.phase !== 'running') return { ui: { ...ui, hint: 'no fault can be started now' } };
-      if (manualFault(picture))
-        return { ui: { ...ui, hint: 'a manual fault is already active: h heals it' } };
+      if (state.phase !== 'running') return { ui: { ...ui, hint: 'no fault can be started now' } };
+      if (manualFault(state)) return { ui: { ...ui, hint: 'a manual fault is already active: h heals it' } };
       return { ui: { ...ui, overlay: { kind: 'menu', of: undefined, cursor: 0 } } };
     case 'h':
-      if (manualFault(picture)) return { ui, action: { kind: 'heal' } };
+      if (manualFault(state)) return { ui, action: { kind: 'heal' } };
       return { ui: { ...ui, hint: 'no manual fault is active' } };
     case 'e':
     case 'q':
-      if (picture.phase === 'starting') return { ui: { ...ui, hint: 'the run has not begun yet' } };
-      if (picture.phase !== 'running') return { ui: { ...ui, hint: 'the run is already ending' } };
+      if (state.phase === 'starting') return { ui: { ...ui, hint: 'the run has not begun yet' } };
+      if (state.phase !== 'running') return { ui: { ...ui, hint: 'the run is already ending' } };
       return { ui: { ...ui, overlay: { kind: 'confirm-end' } } };
     case 's':
     case 'c':
@@ -139,7 +138,7 @@ function handleMenuKey(
   ui: Ui,
   menu: Extract<Overlay, { kind: 'menu' }>,
   key: KeyName,
-  { menu: kinds, picture }: ScreenContext,
+  { menu: kinds, state }: ScreenContext,
 ): KeyResult {
   const choices = menu.of === undefined ? kinds : kinds[menu.of]!.choices;
   const at = (cursor: number): KeyResult => ({
@@ -160,7 +159,7 @@ function handleMenuKey(
     case 'right': {
       if (menu.of === undefined)
         return { ui: { ...ui, overlay: { kind: 'menu', of: menu.cursor, cursor: 0 } } };
-      if (picture.phase !== 'running')
+      if (state.phase !== 'running')
         return { ui: { ...closeOverlay(ui), hint: 'no fault can be started now' } };
       const { entry } = kinds[menu.of]!.choices[menu.cursor]!;
       return { ui: { ...closeOverlay(ui), tab: 'faults' }, action: { kind: 'start', entry } };

@@ -110,14 +110,14 @@ export class CounterexamplePane implements Pane {
 
   hints(): readonly KeyHint[] {
     const shown = this.#current;
-    if (shown === undefined) return [{ key: '↑↓', does: 'scroll' }];
+    if (shown === undefined) return [{ key: '↑↓', description: 'scroll' }];
     return [
-      { key: '←→', does: 'step' },
-      { key: 'Home/End', does: 'first, last' },
-      ...(shown.orders.length > 1 ? [{ key: 'o', does: 'another order' }] : []),
-      ...((this.#counterexamples?.length ?? 0) > 1 ? [{ key: 'n', does: 'next key' }] : []),
-      { key: 'Enter', does: 'go to op' },
-      { key: 'l', does: 'node logs' },
+      { key: '←→', description: 'step' },
+      { key: 'Home/End', description: 'first, last' },
+      ...(shown.orders.length > 1 ? [{ key: 'o', description: 'another order' }] : []),
+      ...((this.#counterexamples?.length ?? 0) > 1 ? [{ key: 'n', description: 'next key' }] : []),
+      { key: 'Enter', description: 'go to op' },
+      { key: 'l', description: 'node logs' },
     ];
   }
 
@@ -157,7 +157,7 @@ export class CounterexamplePane implements Pane {
     const order = orders[this.#orderIndex];
     const step = order?.steps[this.#step];
     const progress =
-      order === undefined ? { standing: new Map(), current: undefined } : progressOf(order, this.#step);
+      order === undefined ? { statuses: new Map(), current: undefined } : progressOf(order, this.#step);
     const layout = layoutOf(shown, columns - TIMELINE_LABEL);
     // On the last step, where the pane opens, focus on the failing operation instead of the last one linearized.
     const focusId = this.#step >= this.#steps.length - 1 ? blocked : (progress.current ?? blocked);

@@ -57,8 +57,8 @@ export class FaultsPane implements Pane {
     return this.#run.windows.length === 0
       ? []
       : [
-          { key: '↑↓', does: 'choose' },
-          { key: 'Enter', does: 'ops during the fault' },
+          { key: '↑↓', description: 'choose' },
+          { key: 'Enter', description: 'ops during the fault' },
         ];
   }
 }

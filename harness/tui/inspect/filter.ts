@@ -23,7 +23,7 @@ export type FilterField = (typeof FILTER_FIELDS)[number];
 
 export interface FilterTerm {
   readonly field: FilterField;
-  readonly isNot: boolean;
+  readonly isNegated: boolean;
   readonly test:
     | { readonly kind: 'patterns'; readonly patterns: readonly string[] }
     /** A time range in ns, including both ends. */
@@ -78,7 +78,7 @@ export function parseFilter(text: string): { readonly filter: Filter } | { reado
     if (written === '') return wrong(`expected ${exampleByField[field]}`);
     const test = field === 'time' ? parseTimeSpan(written) : patternsOf(field, written);
     if ('problem' in test) return wrong(test.problem, whole.length - written.length);
-    terms.push({ field, isNot: sign === '!=', test });
+    terms.push({ field, isNegated: sign === '!=', test });
     at += whole.length;
   }
 }
@@ -119,17 +119,17 @@ function parseTimeSpan(written: string): FilterTerm['test'] | { readonly problem
   const parts = text.split('..');
   if (parts.length > 2) return { problem: `expected ${exampleByField.time}` };
   const [first = '', last = ''] = parts;
-  const from = first === '' ? { ns: 0, precision: 0 } : momentOf(first);
+  const from = first === '' ? { ns: 0, precision: 0 } : parseTime(first);
   if ('problem' in from) return from;
   if (parts.length === 1) return { kind: 'span', from: from.ns, until: from.ns + from.precision };
-  const until = last === '' ? { ns: Infinity } : momentOf(last);
+  const until = last === '' ? { ns: Infinity } : parseTime(last);
   if ('problem' in until) return until;
   if (until.ns < from.ns) return { problem: `expected the end after the beginning: ${last}..${first}` };
   return { kind: 'span', from: from.ns, until: until.ns };
 }
 
 /** Parses a time such as `12.5s`. A bare number is in seconds. */
-export function momentOf(
+export function parseTime(
   text: string,
 ): { readonly ns: number; readonly precision: number } | { readonly problem: string } {
   const written = /^\d+(\.\d+)?$/.test(text.trim()) ? `${text.trim()}s` : text;

@@ -139,9 +139,9 @@ export class Inspector implements View, PaneHost {
   #bottomLines(width: number, pane: Pane): readonly Line[] {
     if (this.#prompt !== undefined) return this.#prompt.lines(width);
     const rest: KeyHint[] = [
-      ...(this.#panes.length > 1 ? [{ key: 'Esc', does: 'back' }] : []),
-      { key: '?', does: 'help' },
-      { key: 'q', does: 'quit' },
+      ...(this.#panes.length > 1 ? [{ key: 'Esc', description: 'back' }] : []),
+      { key: '?', description: 'help' },
+      { key: 'q', description: 'quit' },
     ];
     const own = keyBar(rest, width);
     const keys = [...keyBar(pane.hints(), width - widthOf(own) - 1), span(' '), ...own];

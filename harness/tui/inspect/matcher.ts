@@ -15,7 +15,7 @@ export class Matcher {
 
   /** `windows` must contain all faults of the run. */
   constructor(filter: Filter, windows: readonly FaultWindow[]) {
-    const spans = filter.flatMap(({ test, isNot }) => (test.kind === 'span' && !isNot ? [test] : []));
+    const spans = filter.flatMap(({ test, isNegated }) => (test.kind === 'span' && !isNegated ? [test] : []));
     this.range = {
       // A key filter must scan from the start, because a completion's key may come from a much earlier invocation.
       from: filter.some(({ field }) => field === 'key') ? 0 : Math.max(0, ...spans.map(({ from }) => from)),
@@ -24,10 +24,10 @@ export class Matcher {
     this.#needsKeys = filter.some(({ field }) => field === 'key');
     this.#predicates = filter.map((term) => {
       const test = this.#predicateOf(term, windows);
-      return term.isNot ? (op: Op): boolean => !test(op) : test;
+      return term.isNegated ? (op: Op): boolean => !test(op) : test;
     });
     // A malformed row has no fields, so only text terms can match it.
-    this.#texts = filter.every(({ field, isNot }) => field === 'text' && !isNot)
+    this.#texts = filter.every(({ field, isNegated }) => field === 'text' && !isNegated)
       ? filter.flatMap(({ test }) => (test.kind === 'patterns' ? [test.patterns.join('\0')] : []))
       : [];
   }

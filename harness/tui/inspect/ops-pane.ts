@@ -4,7 +4,7 @@ import type { KeyHint } from '../key-bar.ts';
 import type { KeyName } from '../keys.ts';
 import { span, type Line } from '../spans.ts';
 import { Cursor } from './cursor.ts';
-import { FILTER_FIELDS, momentOf, parseFilter, type Filter } from './filter.ts';
+import { FILTER_FIELDS, parseTime, parseFilter, type Filter } from './filter.ts';
 import { Matcher, unknownFault } from './matcher.ts';
 import { OpTable } from './op-lines.ts';
 import { opPane } from './op-pane.ts';
@@ -109,11 +109,11 @@ export class OpsPane implements Pane {
 
   hints(): readonly KeyHint[] {
     return [
-      { key: '/', does: 'filter' },
-      ...(this.#terms.length > 0 ? [{ key: 'x', does: 'no filter' }] : []),
-      { key: 'g', does: 'go to' },
-      ...(this.#run.violations.length > 0 ? [{ key: 'v', does: 'violation' }] : []),
-      { key: 'Enter', does: 'details' },
+      { key: '/', description: 'filter' },
+      ...(this.#terms.length > 0 ? [{ key: 'x', description: 'no filter' }] : []),
+      { key: 'g', description: 'go to' },
+      ...(this.#run.violations.length > 0 ? [{ key: 'v', description: 'violation' }] : []),
+      { key: 'Enter', description: 'details' },
     ];
   }
 
@@ -205,13 +205,13 @@ export class OpsPane implements Pane {
       text: '',
       help: 'a time such as 12.5s or 300ms, or an op such as #2630',
       problemOf: (text) => {
-        const goal = goalOf(text);
+        const goal = parseJumpTarget(text);
         return goal !== undefined && 'problem' in goal
           ? { at: 0, length: text.length, problem: goal.problem }
           : undefined;
       },
       answer: (text) => {
-        const goal = goalOf(text);
+        const goal = parseJumpTarget(text);
         if (goal !== undefined && 'kind' in goal) this.goTo(goal);
       },
     });
@@ -270,12 +270,12 @@ export class OpsPane implements Pane {
 }
 
 /** Parses a "go to" target. Returns undefined for empty input. */
-function goalOf(text: string): JumpTarget | { readonly problem: string } | undefined {
+function parseJumpTarget(text: string): JumpTarget | { readonly problem: string } | undefined {
   const written = text.trim();
   if (written === '') return undefined;
   const index = /^#(\d{1,15})$/.exec(written)?.[1];
   if (index !== undefined) return { kind: 'op', index: Number(index) };
-  const moment = momentOf(written);
+  const moment = parseTime(written);
   return 'problem' in moment
     ? { problem: 'expected a time such as 12.5s, or an op such as #2630' }
     : { kind: 'time', ns: moment.ns };

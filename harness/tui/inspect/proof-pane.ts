@@ -87,9 +87,9 @@ export class ProofPane implements Pane {
 
   hints(): readonly KeyHint[] {
     return [
-      { key: '←→', does: 'step' },
-      ...(this.#proofs.length > 1 ? [{ key: 'n', does: 'next proof' }] : []),
-      { key: 'Enter', does: 'go to op' },
+      { key: '←→', description: 'step' },
+      ...(this.#proofs.length > 1 ? [{ key: 'n', description: 'next proof' }] : []),
+      { key: 'Enter', description: 'go to op' },
     ];
   }
 

@@ -83,11 +83,11 @@ export class RunPane implements Pane {
     const here = this.#currentPane.hints();
     const shown = new Set(here.map(({ key }) => key));
     const more = [
-      { key: 'Tab', does: 'next view' },
-      ...(this.#run.findings === undefined ? [{ key: 'J', does: 'judge' }] : []),
-      ...(this.#run.violations.length > 0 ? [{ key: 'v', does: 'violation' }] : []),
-      { key: '/', does: 'filter' },
-      { key: 'y', does: 'copy command' },
+      { key: 'Tab', description: 'next view' },
+      ...(this.#run.findings === undefined ? [{ key: 'J', description: 'judge' }] : []),
+      ...(this.#run.violations.length > 0 ? [{ key: 'v', description: 'violation' }] : []),
+      { key: '/', description: 'filter' },
+      { key: 'y', description: 'copy command' },
     ];
     return [...here, ...more.filter(({ key }) => !shown.has(key))];
   }

@@ -3,7 +3,7 @@ import { existsSync, statSync } from 'node:fs';
 import { basename, relative } from 'node:path';
 import { logEpochOf } from '../../store/log-epoch.ts';
 import { shellWord } from '../../words/shell-words.ts';
-import { historyAt } from '../../../history/find.ts';
+import { resolveHistoryPath } from '../../../history/find.ts';
 import { NoHistoryError } from '../../../history/malformed.ts';
 import { hasIndependentLines } from '../../../history/reader.ts';
 import { counterexampleOf, invalidKeys, modelOf } from '../../report/counterexample.ts';
@@ -180,7 +180,7 @@ export function openRun(path: string, said: readonly string[] = []): Run {
   if (folder !== undefined)
     return new Run(path, said.length > 0 ? undefined : folder, historyOf(folder.history), said);
   try {
-    return new Run(path, undefined, historyOf(historyAt(path)), said);
+    return new Run(path, undefined, historyOf(resolveHistoryPath(path)), said);
   } catch (error) {
     if (!(error instanceof NoHistoryError)) throw error;
     throw new NoRunOrHistoryError(

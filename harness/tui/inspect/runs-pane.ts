@@ -8,7 +8,7 @@ import type { KeyName } from '../keys.ts';
 import { cell, numberCell, span, wrapText, type Line } from '../spans.ts';
 import { Cursor } from './cursor.ts';
 import type { Pane, Size, PaneHost } from './pane.ts';
-import { stateOf, type RunPlace, type RunState } from './runs.ts';
+import { stateOf, type RunLocation, type RunState } from './runs.ts';
 import { expectationSpan, verdictSpan } from './words.ts';
 
 const SLICE_MS = 8;
@@ -21,17 +21,17 @@ export interface RunsActions {
 
 export class RunsPane implements Pane {
   readonly #root: string;
-  readonly #runLocations: readonly RunPlace[];
+  readonly #runLocations: readonly RunLocation[];
   readonly #states: (RunState | undefined)[] = [];
   readonly #actions: RunsActions;
   readonly #host: PaneHost;
   readonly #cursor = new Cursor();
   /** The run marked for comparison. */
-  #markedRun: RunPlace | undefined;
+  #markedRun: RunLocation | undefined;
   #isClosed = false;
 
   /** `places` are the runs under `root`. The latest run is selected initially. */
-  constructor(root: string, places: readonly RunPlace[], host: PaneHost, actions: RunsActions) {
+  constructor(root: string, places: readonly RunLocation[], host: PaneHost, actions: RunsActions) {
     this.#root = root;
     this.#runLocations = places;
     this.#host = host;
@@ -99,9 +99,12 @@ export class RunsPane implements Pane {
   hints(): readonly KeyHint[] {
     if (this.#runLocations.length === 0) return [];
     return [
-      { key: 'Enter', does: 'open' },
-      { key: '↑↓', does: 'choose' },
-      { key: 'd', does: this.#markedRun === undefined ? 'mark to compare' : 'compare with marked run' },
+      { key: 'Enter', description: 'open' },
+      { key: '↑↓', description: 'choose' },
+      {
+        key: 'd',
+        description: this.#markedRun === undefined ? 'mark to compare' : 'compare with marked run',
+      },
     ];
   }
 
@@ -109,7 +112,7 @@ export class RunsPane implements Pane {
     this.#isClosed = true;
   }
 
-  #markForComparison(place: RunPlace): void {
+  #markForComparison(place: RunLocation): void {
     const marked = this.#markedRun;
     if (marked === undefined) {
       this.#markedRun = place;
@@ -120,7 +123,7 @@ export class RunsPane implements Pane {
     if (marked !== place) this.#actions.compare(marked.path, place.path);
   }
 
-  #runLine(place: RunPlace, at: number, widths: ColumnWidths): Line {
+  #runLine(place: RunLocation, at: number, widths: ColumnWidths): Line {
     const isChosen = at === this.#cursor.at;
     const state = (this.#states[at] ??= stateOf(place));
     const begin = [

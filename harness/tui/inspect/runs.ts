@@ -10,7 +10,7 @@ import { runVerdictSchema } from '../../store/verdict.ts';
 /** The maximum search depth. Runs are normally at `<out>/<plan>/<run>`, but a user may have moved them deeper. */
 const MAX_DEPTH = 4;
 
-export interface RunPlace {
+export interface RunLocation {
   /** The absolute path. */
   readonly path: string;
   /** The path relative to the directory that was searched. */
@@ -54,7 +54,7 @@ const headSchema = z.object({
 });
 
 /** Returns the runs, newest first. Unreadable directories are skipped. */
-export function findRuns(root: string): readonly RunPlace[] {
+export function findRuns(root: string): readonly RunLocation[] {
   const latest = latestOf(root);
   return runsBelow(root, 0)
     .map((path) => ({ path, stamp: timestampOf(path) }))
@@ -67,7 +67,7 @@ export function findRuns(root: string): readonly RunPlace[] {
     }));
 }
 
-export function stateOf({ path }: RunPlace): RunState {
+export function stateOf({ path }: RunLocation): RunState {
   const { verdict } = new RunFolder(path);
   const unsafe = whyUnsafe(path, verdict);
   if (unsafe !== undefined) return { problem: `verdict.json ${unsafe}` };

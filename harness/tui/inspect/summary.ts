@@ -1,7 +1,7 @@
 /** Renders the summary of a run: verdict, explanation, statistics, reproduction commands and environment. */
 import type { StatsDetails } from '../../../checkers/run/stats.ts';
 import { isMeasurement } from '../../report/measurement.ts';
-import { shorterThan } from '../../report/shorter.ts';
+import { truncatedHistoryWarning } from '../../report/shorter.ts';
 import { withRunnableCommands } from '../../words/own-name.ts';
 import { count, milliseconds } from '../../words/text.ts';
 import type { RunVerdict } from '../../store/verdict.ts';
@@ -47,7 +47,7 @@ export function summaryLines(run: Run, width: number, hint?: string): readonly L
 
 /** Warns if the history has fewer operations than the verdict. Needs the whole history to be loaded. */
 function truncatedHistoryLines({ history }: Run, verdict: RunVerdict, width: number): readonly Line[] {
-  const shorter = history.isComplete ? shorterThan(verdict, history.counts.invoke) : undefined;
+  const shorter = history.isComplete ? truncatedHistoryWarning(verdict, history.counts.invoke) : undefined;
   return shorter === undefined ? [] : wrapText(shorter, width, 'bad');
 }
 

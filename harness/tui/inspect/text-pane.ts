@@ -1,6 +1,6 @@
 /** A pane of scrollable text. */
 import type { KeyHint } from '../key-bar.ts';
-import { applyScrollKey, topOf, AT_TOP, type Scroll } from '../scroll.ts';
+import { applyScrollKey, firstVisibleIndex, AT_TOP, type Scroll } from '../scroll.ts';
 import type { Line } from '../spans.ts';
 import type { Pane, Size } from './pane.ts';
 
@@ -19,7 +19,7 @@ export class TextPane implements Pane {
     const lines = this.#lines(columns);
     this.#length = lines.length;
     this.#height = rows;
-    const top = topOf(this.#scroll, lines.length, rows);
+    const top = firstVisibleIndex(this.#scroll, lines.length, rows);
     return lines.slice(top, top + rows);
   }
 
@@ -30,6 +30,6 @@ export class TextPane implements Pane {
   }
 
   hints(): readonly KeyHint[] {
-    return this.#length > this.#height ? [{ key: '↑↓', does: 'scroll' }] : [];
+    return this.#length > this.#height ? [{ key: '↑↓', description: 'scroll' }] : [];
   }
 }

@@ -93,7 +93,7 @@ test('timeline positions preserve the order of events, and bars stay on the scre
       const lines = timelineLines(
         layoutOf(counterexample, width),
         counterexample.blocked,
-        { standing: new Map(), current: undefined },
+        { statuses: new Map(), current: undefined },
         undefined,
         0,
         width,

@@ -85,7 +85,7 @@ export function layoutOf({ operations, blocked }: Counterexample, width: number)
 
 export interface Progress {
   /** The state of each operation after a step: its 1-based place in the order, or whether it can come next. */
-  readonly standing: ReadonlyMap<number, OperationStatus>;
+  readonly statuses: ReadonlyMap<number, OperationStatus>;
   /** The operation that this step added to the order. */
   readonly current: number | undefined;
 }
@@ -102,7 +102,7 @@ export function progressOf(order: LinearizationOrder, step: number): Progress {
     standing.set(operation, { kind: possible ? 'possible' : 'impossible' });
   for (const [nth, { operation }] of order.steps.slice(0, step + 1).entries())
     if (operation !== undefined) standing.set(operation, { kind: 'placed', nth });
-  return { standing, current: now?.operation };
+  return { statuses: standing, current: now?.operation };
 }
 
 /** Renders one row per process, scrolled horizontally to start at column `from`. */
@@ -125,7 +125,7 @@ export function timelineLines(
       const next = mine.find(({ left }) => left > one.left)?.left ?? layout.width;
       const right = Math.min(one.right + 1, Math.max(next, one.left + 1));
       spans.push(span(' '.repeat(Math.max(0, one.left - at))));
-      spans.push(barOf(one, right - one.left, blocked, progress, selected));
+      spans.push(renderBar(one, right - one.left, blocked, progress, selected));
       at = right;
     }
     const label = fitToWidth([span(`process ${process}`, 'dim')], TIMELINE_LABEL);
@@ -137,15 +137,15 @@ export function timelineLines(
  * Renders a bar such as `├2 put k1 "9" → ok──┤`. The prefix is the place in the order, `▸` if the operation can come
  * next, `×` if it cannot, or `✗` for the failing operation.
  */
-function barOf(
+function renderBar(
   { operation }: PlacedOperation,
   width: number,
   blocked: number,
-  { standing, current }: Progress,
+  { statuses, current }: Progress,
   selected: number | undefined,
 ): Span {
   const { id, text, end } = operation;
-  const state = standing.get(id);
+  const state = statuses.get(id);
   const sign =
     state?.kind === 'placed'
       ? String(state.nth)

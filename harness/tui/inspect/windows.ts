@@ -1,6 +1,6 @@
 /** The faults of a run as numbered time windows, grouped by nemesis entry. */
 import { isObject } from '../../../history/json.ts';
-import { FaultLog, startOf, wasActive, type Fault } from '../../../checkers/run/faults.ts';
+import { FaultLog, displayedStartTime, wasActive, type Fault } from '../../../checkers/run/faults.ts';
 import type { Op } from '../../../history/op.ts';
 
 export interface FaultWindow {
@@ -43,8 +43,10 @@ function windowsOf(faults: readonly Fault[]): readonly FaultWindow[] {
     name: fault.name,
     about: fault.about ?? describeTargets(fault),
     requested: fault.from,
-    from: startOf(fault),
-    until: fault.until ?? (wasActive(fault) || fault.outcome === 'starting' ? Infinity : startOf(fault)),
+    from: displayedStartTime(fault),
+    until:
+      fault.until ??
+      (wasActive(fault) || fault.outcome === 'starting' ? Infinity : displayedStartTime(fault)),
     observed: fault.observed,
     wasOn: wasActive(fault),
     problem: fault.problem,

@@ -20,7 +20,7 @@ export interface SvgOptions {
   readonly columns: number;
 }
 
-export function svgOf(rows: readonly (readonly StyledRun[])[], { title, columns }: SvgOptions): string {
+export function renderSvg(rows: readonly (readonly StyledRun[])[], { title, columns }: SvgOptions): string {
   const width = Math.ceil(columns * CELL_WIDTH + 2 * MARGIN);
   const height = Math.ceil(rows.length * CELL_HEIGHT + TITLE_BAR_HEIGHT + MARGIN);
   const lines = rows.flatMap((runs, row) => runs.flatMap((run) => drawRun(run, row)));
@@ -38,8 +38,8 @@ export function svgOf(rows: readonly (readonly StyledRun[])[], { title, columns 
   ].join('\n');
 }
 
-function drawRun({ column, width, text, look }: StyledRun, row: number): string[] {
-  const { foreground, background } = coloursOf(look);
+function drawRun({ column, width, text, style }: StyledRun, row: number): string[] {
+  const { foreground, background } = coloursOf(style);
   const x = roundPixels(MARGIN + column * CELL_WIDTH);
   const top = TITLE_BAR_HEIGHT + row * CELL_HEIGHT;
   const length = roundPixels(width * CELL_WIDTH);
@@ -47,8 +47,8 @@ function drawRun({ column, width, text, look }: StyledRun, row: number): string[
   if (background !== undefined)
     parts.push(`<rect x="${x}" y="${top}" width="${length}" height="${CELL_HEIGHT}" fill="${background}"/>`);
   if (text.trim() === '') return parts;
-  const weight = look.bold ? ' font-weight="bold"' : '';
-  const faint = look.dim ? ' opacity="0.6"' : '';
+  const weight = style.bold ? ' font-weight="bold"' : '';
+  const faint = style.dim ? ' opacity="0.6"' : '';
   parts.push(
     `<text x="${x}" y="${top + 13.5}" textLength="${length}" lengthAdjust="spacingAndGlyphs" xml:space="preserve" fill="${foreground}"${weight}${faint}>${escapeXml(text)}</text>`,
   );
@@ -59,13 +59,13 @@ function coloursOf({ foreground, background, inverse }: CellStyle): {
   foreground: string;
   background: string | undefined;
 } {
-  const [front, back] = [cssOf(foreground), cssOf(background)];
+  const [front, back] = [toCssColour(foreground), toCssColour(background)];
   if (inverse) return { foreground: back ?? BACKGROUND_COLOUR, background: front ?? FOREGROUND_COLOUR };
   return { foreground: front ?? FOREGROUND_COLOUR, background: back };
 }
 
 /** Converts a 256-color index to CSS: 16 ANSI colors, a 6×6×6 cube and 24 grays. */
-function cssOf(colour: Colour): string | undefined {
+function toCssColour(colour: Colour): string | undefined {
   if (typeof colour !== 'number') return colour;
   if (colour < 16) return ANSI_COLORS[colour];
   if (colour >= 232) {

@@ -35,7 +35,7 @@ export interface StyledRun {
   readonly column: number;
   readonly width: number;
   readonly text: string;
-  readonly look: CellStyle;
+  readonly style: CellStyle;
 }
 
 function colourOf(isDefault: boolean, isRgb: boolean, colour: number): Colour {
@@ -131,11 +131,11 @@ export class Terminal {
     const { active } = this.#screen.buffer;
     return Array.from({ length: this.#screen.rows }, (_, row) => {
       const line = active.getLine(active.baseY + row);
-      const runs: { column: number; width: number; text: string; look: CellStyle }[] = [];
+      const runs: { column: number; width: number; text: string; style: CellStyle }[] = [];
       for (let column = 0; column < this.#screen.cols; column++) {
         const cell = line?.getCell(column);
         if (cell === undefined || cell.getWidth() === 0) continue; // the second cell of a wide character
-        const look: CellStyle = {
+        const style: CellStyle = {
           foreground: colourOf(cell.isFgDefault(), cell.isFgRGB(), cell.getFgColor()),
           background: colourOf(cell.isBgDefault(), cell.isBgRGB(), cell.getBgColor()),
           bold: cell.isBold() !== 0,
@@ -144,10 +144,10 @@ export class Terminal {
         };
         const last = runs.at(-1);
         const text = cell.getChars() || ' ';
-        if (last !== undefined && JSON.stringify(last.look) === JSON.stringify(look)) {
+        if (last !== undefined && JSON.stringify(last.style) === JSON.stringify(style)) {
           last.text += text;
           last.width += cell.getWidth();
-        } else runs.push({ column, width: cell.getWidth(), text, look });
+        } else runs.push({ column, width: cell.getWidth(), text, style });
       }
       return runs;
     });
@@ -183,10 +183,10 @@ export class Terminal {
     return new Promise((resolve, reject) => {
       const settle = (done: () => void): void => {
         clearTimeout(timer);
-        this.#changeListeners.delete(look);
+        this.#changeListeners.delete(style);
         done();
       };
-      const look = (): void => {
+      const style = (): void => {
         const screen = this.text();
         if (shows(screen)) settle(() => resolve(screen));
         else if (this.#hasExited)
@@ -196,8 +196,8 @@ export class Terminal {
         () => settle(() => reject(new Error(`not shown in ${timeout} ms: ${what}\n${this.text()}`))),
         timeout,
       );
-      this.#changeListeners.add(look);
-      look();
+      this.#changeListeners.add(style);
+      style();
     });
   }
 

@@ -2,11 +2,11 @@
  * Converts the requests of an etcd robustness report to calls. If each request is an unconditional put, get or delete of
  * one key, the keys are independent, and the calls are those of the model `kv`. Otherwise they are for the model `etcd`.
  */
-import { watchesIn } from '../../client-reports.ts';
+import { readWatches } from '../../client-reports.ts';
 import type { Json } from '../../op.ts';
 import type { Call } from '../call.ts';
 import { functionKind } from '../function-kind.ts';
-import { changesIn, type RequestWithResponse } from './records.ts';
+import { parseWatchChanges, type RequestWithResponse } from './records.ts';
 import { withRevisions } from './revisions.ts';
 
 /**
@@ -19,7 +19,7 @@ export function etcdCalls(
 ): readonly (Call | undefined)[] {
   const simple = exchanges.map(keyValueCall);
   if (!simple.includes('other')) return simple as readonly (Call | undefined)[];
-  return withRevisions(exchanges, watchesIn(path).flatMap(changesIn)).map((exchange) =>
+  return withRevisions(exchanges, readWatches(path).flatMap(parseWatchChanges)).map((exchange) =>
     callOf(exchange, exchange.request.f, undefined, exchange.request.value, exchange.response),
   );
 }
@@ -52,17 +52,20 @@ function callOf(
     error === undefined
       ? []
       : [
-          { name: 'Error', plain: 'error', value: error },
-          { name: 'unknown', plain: 'unknown', value: true },
+          { name: 'Error', normalizedName: 'error', value: error },
+          { name: 'unknown', normalizedName: 'unknown', value: true },
         ];
-  return { f, kind: functionKind(f), key, argument, result: undefined, value, others };
+  return { f, kind: functionKind(f), key, argument, result: undefined, value, unreadFields: others };
 }
 
 /**
  * Returns an error message if the store had data before the first request, which the model would report as a violation.
  * `requests` is the number of requests that began before this first response.
  */
-export function startProblem({ response }: RequestWithResponse, requests: number): string | undefined {
+export function nonEmptyStoreProblem(
+  { response }: RequestWithResponse,
+  requests: number,
+): string | undefined {
   if (response === undefined || response.revision <= 1 + requests) return undefined;
   return `expected a report that begins with an empty etcd, at revision 1, but the first response has revision ${response.revision}; the report must hold the operations of all clients from the start`;
 }

@@ -29,7 +29,7 @@ export function isEtcdRequest(input: Json | undefined): boolean {
 }
 
 /** Returns undefined for a request that has no effect on the store. Throws `FieldError`. */
-export function exchangeOf(
+export function parseExchange(
   input: Json | undefined,
   output: Json | undefined,
 ): RequestWithResponse | undefined {
@@ -127,7 +127,7 @@ function resultOf(result: Json | undefined): EtcdResult {
 }
 
 /** Returns the changes that one watch reported. */
-export function changesIn(watch: Json): readonly KeyChange[] {
+export function parseWatchChanges(watch: Json): readonly KeyChange[] {
   return listOf(asObject(watch)['Responses'])
     .flatMap((response) => listOf(asObject(response)['Events']))
     .map((event) => {

@@ -2,7 +2,7 @@
 import { describe, expect, test } from 'vitest';
 import { SimDisk } from '../../../harness/hosts/sim/disk.ts';
 import type { DiskToken } from '../../contract.ts';
-import { bytesOf } from '../bytes.ts';
+import { textToBytes } from '../bytes.ts';
 import { Chunk } from './chunk.ts';
 
 const FILE = 'chunk-7';
@@ -34,12 +34,12 @@ function chunkOn(disk: SimDisk, compactAfter = 10_000): Chunk {
 function chunkWithMutations(compactAfter?: number) {
   const { disk, flush } = diskWith((token) => void chunk.file.completed(token));
   const chunk = chunkOn(disk, compactAfter);
-  chunk.raise(3, false);
-  chunk.begin(3, 0, 0, []);
-  chunk.prepare([1, 'write', 0, 11, 1, bytesOf('one')]);
-  chunk.prepare([2, 'append', 3, 12, 5, bytesOf('-two')]);
+  chunk.raiseVersion(3, false);
+  chunk.beginVersion(3, 0, 0, []);
+  chunk.prepare([1, 'write', 0, 11, 1, textToBytes('one')]);
+  chunk.prepare([2, 'append', 3, 12, 5, textToBytes('-two')]);
   chunk.commitTo(2);
-  chunk.prepare([3, 'write', 0, 11, 2, bytesOf('ONE')]);
+  chunk.prepare([3, 'write', 0, 11, 2, textToBytes('ONE')]);
   flush();
   return { chunk, disk, flush };
 }
@@ -56,15 +56,15 @@ describe.each([
     const { disk } = chunkWithMutations(compactAfter);
     const again = chunkOn(disk);
     expect(again.recover(true)).toEqual({ torn: 0 });
-    expect({ version: again.version, begun: again.begun, last: again.last }).toEqual({
+    expect({ version: again.version, begun: again.begunVersion, last: again.last }).toEqual({
       version: 3,
       begun: 3,
       last: 3,
     });
     again.commitTo(3);
     expect(contentOf(again)).toBe('ONE-two');
-    expect(again.lastOf(11)).toMatchObject({ seq: 2, offset: 0 });
-    expect(again.lastOf(12)).toMatchObject({ seq: 5, offset: 3 });
+    expect(again.lastMutationOf(11)).toMatchObject({ seq: 2, offset: 0 });
+    expect(again.lastMutationOf(12)).toMatchObject({ seq: 5, offset: 3 });
   });
 
   test('a flipped bit is either detected or affects no mutation', () => {
@@ -87,11 +87,11 @@ describe.each([
 
 test('recovery drops a torn write at any position and keeps the synced data before it', () => {
   const whole = chunkWithMutations();
-  whole.chunk.prepare([4, 'write', 0, 11, 3, bytesOf('torn')]);
+  whole.chunk.prepare([4, 'write', 0, 11, 3, textToBytes('torn')]);
   const sizes = whole.disk.read(FILE)!.length - chunkWithMutations().disk.read(FILE)!.length;
   for (let torn = 1; torn < sizes; torn++) {
     const { chunk, disk } = chunkWithMutations();
-    chunk.prepare([4, 'write', 0, 11, 3, bytesOf('torn')]);
+    chunk.prepare([4, 'write', 0, 11, 3, textToBytes('torn')]);
     disk.crash(() => ({ operations: 0, torn }));
     const again = chunkOn(disk);
     const found = again.recover(true);
@@ -129,8 +129,8 @@ test('recovery of a long chunk file restores the committed content and leaves fe
   const { disk, flush } = diskWith((token) => void chunk.file.completed(token));
   const options = { size: 8_000_000, strong: true, compactAfter: 100_000_000, onCompacted: () => undefined };
   const chunk = new Chunk(disk, 7, options);
-  chunk.raise(1, false);
-  chunk.begin(1, 0, 0, []);
+  chunk.raiseVersion(1, false);
+  chunk.beginVersion(1, 0, 0, []);
   const length = 300_000;
   for (let serial = 1; serial <= 20; serial++) {
     chunk.prepare([serial, 'write', (serial - 1) * length, 11, serial, new Uint8Array(length).fill(serial)]);
@@ -149,24 +149,24 @@ test('recovery of a long chunk file restores the committed content and leaves fe
 
 test("a new primary's first message keeps a secondary's matching mutations and replaces the others", () => {
   const { chunk, disk, flush } = chunkWithMutations();
-  chunk.prepare([4, 'append', 7, 13, 1, bytesOf('gone')]);
-  chunk.begin(4, 2, 4, [
-    [3, 'write', 0, 11, 2, bytesOf('ONE')],
-    [4, 'append', 7, 14, 1, bytesOf('kept')],
+  chunk.prepare([4, 'append', 7, 13, 1, textToBytes('gone')]);
+  chunk.beginVersion(4, 2, 4, [
+    [3, 'write', 0, 11, 2, textToBytes('ONE')],
+    [4, 'append', 7, 14, 1, textToBytes('kept')],
   ]);
   flush();
   const again = chunkOn(disk);
   again.recover(true);
   again.commitTo(4);
   expect(contentOf(again)).toBe('ONE-twokept');
-  expect(again.lastOf(13)).toBeUndefined();
+  expect(again.lastMutationOf(13)).toBeUndefined();
 });
 
 test('a crash while a new primary starts never loses mutations that both replicas had', () => {
   const operations = 3;
   for (let kept = 0; kept <= operations; kept++) {
     const { chunk, disk } = chunkWithMutations();
-    chunk.begin(4, 0, 3, chunk.tail);
+    chunk.beginVersion(4, 0, 3, chunk.tail);
     disk.crash(() => ({ operations: kept, torn: 0 }));
     const again = chunkOn(disk);
     again.recover(true);

@@ -40,15 +40,15 @@ export class Chunk {
   readonly #options: ChunkOptions;
   version: Version = 0;
   /** True while the replica is waiting to receive its content from the primary. */
-  isLearning = false;
+  isAwaitingContent = false;
   damaged = false;
   /** The latest version for which this replica received the primary's `begin` message. */
-  begun: Version = 0;
+  begunVersion: Version = 0;
   /**
    * The version for which this replica may become primary. Set if the replica was raised to that version since its last
    * restart and has not given up the lease.
    */
-  eligible: Version | undefined;
+  eligibleVersion: Version | undefined;
   commit = 0;
   tail: Mutation[] = [];
   #buffer: Uint8Array = new Uint8Array(0);
@@ -85,12 +85,12 @@ export class Chunk {
   }
 
   /** Returns whether the mutation with this serial number is committed or in the tail. */
-  has(serial: number): boolean {
+  hasMutation(serial: number): boolean {
     return serial <= this.commit || this.tail.some((mutation) => mutation[0] === serial);
   }
 
   /** Returns the content with the uncommitted tail applied. */
-  withTail(): Uint8Array {
+  contentWithTail(): Uint8Array {
     const shown = new Uint8Array(this.end);
     shown.set(this.read(0, this.length));
     for (const [, , offset, , , data] of this.tail) if (data !== null) shown.set(data, offset);
@@ -100,7 +100,7 @@ export class Chunk {
   /**
    * Returns the client's latest mutation, including uncommitted ones: its sequence number, offset and serial number.
    */
-  lastOf(
+  lastMutationOf(
     client: ClientId,
   ): { readonly seq: number; readonly offset: number; readonly serial: number } | undefined {
     for (let at = this.tail.length - 1; at >= 0; at--) {
@@ -150,9 +150,9 @@ export class Chunk {
   }
 
   /** Raises the replica to a new version. */
-  raise(version: Version, learning: boolean): void {
+  raiseVersion(version: Version, learning: boolean): void {
     this.version = version;
-    this.isLearning = learning;
+    this.isAwaitingContent = learning;
     this.file.append({ version, learning });
   }
 
@@ -160,7 +160,7 @@ export class Chunk {
    * Replaces the content and the tail in one atomic write. The tail may contain mutations that an earlier version
    * acknowledged, so a replica must never exist without it.
    */
-  fill(
+  replaceContent(
     version: Version,
     content: Uint8Array,
     commit: number,
@@ -168,8 +168,8 @@ export class Chunk {
     tail: readonly Mutation[],
   ): void {
     this.version = version;
-    this.isLearning = false;
-    this.begun = version;
+    this.isAwaitingContent = false;
+    this.begunVersion = version;
     this.commit = commit;
     this.tail = tail.filter(([serial]) => serial > commit);
     this.#buffer = content;
@@ -183,8 +183,8 @@ export class Chunk {
    * mode, continues from `last` + 1. Matching tail entries are kept in place: they may be committed, and a crash
    * between truncating and rewriting them would lose them.
    */
-  begin(version: Version, commit: number, last: number, tail: readonly Mutation[]): void {
-    this.begun = version;
+  beginVersion(version: Version, commit: number, last: number, tail: readonly Mutation[]): void {
+    this.begunVersion = version;
     if (!this.#options.strong) {
       this.commit = last;
       this.file.append({ begun: version, keep: last });
@@ -261,11 +261,13 @@ export class Chunk {
   }
 
   #rewriteFile(): void {
-    const { version, isLearning: learning, begun, commit } = this;
+    const { version, isAwaitingContent: learning, begunVersion, commit } = this;
     const length = this.#committedLength;
     const pieces: FilePiece[] = [
       {
-        head: { base: { version, learning, begun, commit, length, sessions: this.sessionList } },
+        head: {
+          base: { version, learning, begun: begunVersion, commit, length, sessions: this.sessionList },
+        },
         bytes: EMPTY_BYTES,
       },
     ];
@@ -290,8 +292,8 @@ export class Chunk {
       if (base.length > this.#options.size || !isList(base.sessions) || !base.sessions.every(isSession))
         return false;
       this.version = base.version;
-      this.isLearning = base.learning === true;
-      this.begun = base.begun;
+      this.isAwaitingContent = base.learning === true;
+      this.begunVersion = base.begun;
       this.commit = base.commit;
       this.#reserve(base.length);
       this.#committedLength = base.length;
@@ -314,14 +316,14 @@ export class Chunk {
       return true;
     }
     if (isCount(begun) && isCount(keep)) {
-      this.begun = begun;
+      this.begunVersion = begun;
       if (this.#options.strong) this.tail = this.tail.filter(([serial]) => serial <= keep);
       else this.commit = keep;
       return true;
     }
     if (!isCount(version)) return false;
     this.version = version;
-    this.isLearning = learning === true;
+    this.isAwaitingContent = learning === true;
     return true;
   }
 

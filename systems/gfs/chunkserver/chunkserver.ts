@@ -15,7 +15,7 @@ import type { Bugs } from '../bugs.ts';
 import { factsOfChunks } from '../facts.ts';
 import type { MarkingEnv } from '../marks.ts';
 import { parseMessage, type FromMaster, type Handle, type Version } from '../messages.ts';
-import { chunkRequestIn } from '../requests.ts';
+import { parseChunkRequest } from '../requests.ts';
 import { MASTER } from '../roles.ts';
 import type { Settings } from '../settings.ts';
 import { Holdings } from './holdings.ts';
@@ -96,7 +96,7 @@ export class Chunkserver implements Node {
   }
 
   onRequest(id: RequestId, body: AnyMessage): void {
-    const request = chunkRequestIn(body);
+    const request = parseChunkRequest(body);
     if (request !== undefined) this.#requestHandler.onRequest(id, request);
     else this.#env.reply(id, { refused: 'bad-request' });
   }
@@ -145,7 +145,7 @@ export class Chunkserver implements Node {
       const chunk = this.holdings.chunks.get(handle);
       const lead = this.holdings.primaries.get(handle);
       if (lead?.version === version) lead.extend(expires);
-      else if (chunk?.eligible === version && chunk.version === version && !chunk.isLearning) {
+      else if (chunk?.eligibleVersion === version && chunk.version === version && !chunk.isAwaitingContent) {
         const { env, settings, bugs } = this.holdings;
         this.holdings.primaries.set(handle, new ChunkPrimary(env, settings, bugs, chunk, grant, expires));
         this.#servedVersions.set(handle, [...(this.#servedVersions.get(handle) ?? []), version].slice(-4));
@@ -165,7 +165,7 @@ export class Chunkserver implements Node {
     const chunk = this.holdings.chunks.get(handle);
     if (chunk !== undefined && chunk.version > version) return;
     if (this.holdings.primaries.get(handle)?.version === version) this.#env.reached('lease-given-back');
-    this.holdings.giveUp(handle);
+    this.holdings.giveUpLease(handle);
     this.holdings.send(MASTER, { type: 'given-up', handle, version });
   }
 }

@@ -74,11 +74,11 @@ export class ClientRequestHandler {
   #read({ handle, version, offset, length }: ChunkRequest & { readonly f: 'read' }): Message {
     const { settings, bugs } = this.#holdings;
     const chunk = this.#holdings.chunks.get(handle);
-    if (chunk === undefined || chunk.damaged || chunk.isLearning) return { refused: 'unavailable' };
+    if (chunk === undefined || chunk.damaged || chunk.isAwaitingContent) return { refused: 'unavailable' };
     if (settings.strong) {
       const lead = this.#primaryOrRefusal(chunk, version);
       if (typeof lead === 'string') return { refused: lead };
-      const shown = bugs.has('append-visible-before-commit') ? chunk.withTail() : undefined;
+      const shown = bugs.has('append-visible-before-commit') ? chunk.contentWithTail() : undefined;
       if (shown !== undefined) {
         return { bytes: shown.slice(offset, offset + length), ok: { length: shown.length } };
       }
@@ -104,11 +104,11 @@ export class ClientRequestHandler {
     }
     const isOnce =
       this.#holdings.settings.strong && !(f === 'append' && this.#holdings.bugs.has('no-append-dedup'));
-    const before = isOnce ? chunk.lastOf(client) : undefined;
+    const before = isOnce ? chunk.lastMutationOf(client) : undefined;
     if (before !== undefined && before.seq >= seq) {
       this.#holdings.env.reached('dedup-hit');
       if (before.seq > seq) this.#refuse(request, 'late');
-      else lead.answerAt(before.serial, request, { ok: f === 'write' ? seq : before.offset });
+      else lead.answerWhenCommitted(before.serial, request, { ok: f === 'write' ? seq : before.offset });
     } else if (before === undefined && isOnce && attempt > 1 && chunk.mayHaveEvictedSessions) {
       // The client's session may have been evicted, so this retry could be a duplicate.
       this.#answer(request, { unknown: 'forgotten' });
@@ -144,19 +144,19 @@ export class ClientRequestHandler {
     if (last === undefined) {
       // An earlier attempt already ordered these parts, so their data is not needed again.
       if (before !== undefined && done > seq - sizes.length) {
-        lead.answerAt(before.serial, request, { ok: done });
+        lead.answerWhenCommitted(before.serial, request, { ok: done });
       } else this.#refuse(request, 'no-data');
     } else if (end <= settings.chunkSize) {
-      for (const part of parts) lead.order(f, part.at, client, part.seq, part.data);
-      lead.answerAt(chunk.last, request, { ok: f === 'write' ? last.seq : at });
+      for (const part of parts) lead.orderMutation(f, part.at, client, part.seq, part.data);
+      lead.answerWhenCommitted(chunk.last, request, { ok: f === 'write' ? last.seq : at });
     } else if (f === 'write') this.#refuse(request, 'bad-request');
     else {
       // Report "full" only after the padding is committed, so that no delayed attempt can still fit in this chunk.
       if (at < settings.chunkSize) {
         env.reached('chunk-padded');
-        lead.order('pad', at, client, seq, null);
+        lead.orderMutation('pad', at, client, seq, null);
       }
-      lead.answerAt(chunk.last, request, { refused: 'full' });
+      lead.answerWhenCommitted(chunk.last, request, { refused: 'full' });
     }
   }
 

@@ -42,7 +42,7 @@ export class Holdings {
   }
 
   /** Creates an empty replica of a chunk, replacing any existing replica. */
-  renew(handle: Handle): Chunk {
+  createEmptyReplica(handle: Handle): Chunk {
     this.remove(handle);
     const chunk = this.#createChunk(handle);
     this.chunks.set(handle, chunk);
@@ -50,18 +50,18 @@ export class Holdings {
   }
 
   remove(handle: Handle): void {
-    this.giveUp(handle);
+    this.giveUpLease(handle);
     this.chunks.get(handle)?.file.remove();
     this.chunks.delete(handle);
   }
 
   /** Gives up the lease and never acts as primary for this version again. */
-  giveUp(handle: Handle): void {
+  giveUpLease(handle: Handle): void {
     const lead = this.primaries.get(handle);
     this.primaries.delete(handle);
     lead?.end();
     const chunk = this.chunks.get(handle);
-    if (chunk !== undefined) chunk.eligible = undefined;
+    if (chunk !== undefined) chunk.eligibleVersion = undefined;
   }
 
   send(to: NodeId, message: Message): void {
@@ -69,7 +69,7 @@ export class Holdings {
   }
 
   get list(): readonly ReplicaReport[] {
-    return [...this.chunks.values()].map(({ handle, version, damaged, isLearning: learning }) => [
+    return [...this.chunks.values()].map(({ handle, version, damaged, isAwaitingContent: learning }) => [
       handle,
       version,
       damaged ? 'damaged' : learning ? 'learning' : 'whole',

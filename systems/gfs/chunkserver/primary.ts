@@ -91,7 +91,7 @@ export class ChunkPrimary {
       id === env.id ? [] : [this.#followerOf(id)],
     );
     if (chunk.tail.length > 0) env.reached('tail-taken-over');
-    chunk.begin(version, chunk.commit, chunk.last, chunk.tail);
+    chunk.beginVersion(version, chunk.commit, chunk.last, chunk.tail);
     this.#trackOwnDurability();
     this.#resend();
   }
@@ -149,7 +149,13 @@ export class ChunkPrimary {
   }
 
   /** Assigns the next serial number to a mutation, starts replicating it and returns that number. */
-  order(kind: Mutation[1], offset: number, client: number, seq: number, data: Uint8Array | null): number {
+  orderMutation(
+    kind: Mutation[1],
+    offset: number,
+    client: number,
+    seq: number,
+    data: Uint8Array | null,
+  ): number {
     const chunk = this.#chunk;
     const serial = chunk.last + 1;
     chunk.prepare([serial, kind, offset, client, seq, data]);
@@ -167,7 +173,7 @@ export class ChunkPrimary {
   }
 
   /** Replies to `request` once all mutations up to `serial` are committed. */
-  answerAt(serial: number, request: RequestId, response: Response): void {
+  answerWhenCommitted(serial: number, request: RequestId, response: Response): void {
     this.#pendingResponses.push({ serial, request, response, since: this.#env.now() });
     this.#advanceCommit();
   }

@@ -3,14 +3,14 @@
  * buffer is full.
  */
 import { expect, test } from 'vitest';
-import { bytesOf, textOf } from '../bytes.ts';
+import { textToBytes, bytesToText } from '../bytes.ts';
 import { PushBuffer } from './push-buffer.ts';
 
 const putText = (buffer: PushBuffer, id: string, offset: number, size: number, text: string): number =>
-  buffer.put(id, offset, size, bytesOf(text));
+  buffer.put(id, offset, size, textToBytes(text));
 const getText = (buffer: PushBuffer, id: string): string | undefined => {
   const data = buffer.get(id);
-  return data && textOf(data);
+  return data && bytesToText(data);
 };
 
 test('pushed data is assembled from pieces in any order, including a duplicate', () => {

@@ -3,7 +3,7 @@
  * control flow. The buffer is bounded and evicts the least recently used data.
  */
 import { crc32 } from '../../kit/crc32.ts';
-import { rememberSum } from './sums.ts';
+import { cacheChecksum } from './sums.ts';
 
 interface PushedData {
   readonly bytes: Uint8Array;
@@ -36,7 +36,7 @@ export class PushBuffer {
       if (held.prefixLength === offset) {
         held.prefixChecksum = crc32(data, 0, data.length, held.prefixChecksum);
         held.prefixLength += data.length;
-        if (held.prefixLength === size) rememberSum(held.bytes, held.prefixChecksum);
+        if (held.prefixLength === size) cacheChecksum(held.bytes, held.prefixChecksum);
       }
     }
     return this.#makeRoomFor(id);

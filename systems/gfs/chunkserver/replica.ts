@@ -51,21 +51,21 @@ export class Replica {
     if (chunk === undefined || chunk.damaged || chunk.version !== message.version) return;
     switch (message.type) {
       case 'begin':
-        if (chunk.isLearning) return;
+        if (chunk.isAwaitingContent) return;
         // Ignore a duplicate `begin`, which would otherwise undo later mutations.
-        if (chunk.begun !== message.version) {
-          chunk.begin(message.version, message.commit, message.last, message.tail);
+        if (chunk.begunVersion !== message.version) {
+          chunk.beginVersion(message.version, message.commit, message.last, message.tail);
         }
         this.#acknowledge(from, chunk);
         return;
       case 'prepare':
-        if (chunk.begun !== message.version) return;
+        if (chunk.begunVersion !== message.version) return;
         for (const mutation of message.mutations) this.#acceptMutation(from, chunk, mutation);
         chunk.commitTo(message.commit);
         this.#acknowledge(from, chunk);
         return;
       case 'install':
-        if (chunk.isLearning) this.#installCopy(from, chunk, message);
+        if (chunk.isAwaitingContent) this.#installCopy(from, chunk, message);
         else this.#acknowledge(from, chunk);
     }
   }
@@ -76,12 +76,12 @@ export class Replica {
     chunk: Chunk | undefined,
   ): boolean {
     const holdings = this.#holdings;
-    const isWhole = chunk !== undefined && !chunk.damaged && !chunk.isLearning;
+    const isWhole = chunk !== undefined && !chunk.damaged && !chunk.isAwaitingContent;
     const isCurrent = isWhole && (chunk.version >= from || holdings.bugs.has('stale-replica-served'));
     if (isCurrent && how !== 'create' && how !== 'copy') {
-      holdings.giveUp(handle);
-      chunk.raise(version, false);
-      chunk.eligible = version;
+      holdings.giveUpLease(handle);
+      chunk.raiseVersion(version, false);
+      chunk.eligibleVersion = version;
       return true;
     }
     switch (how) {
@@ -89,24 +89,24 @@ export class Replica {
         return false;
       case 'create':
       case 'learn': {
-        const renewed = holdings.renew(handle);
-        renewed.raise(version, how === 'learn');
-        if (how === 'create') renewed.eligible = version;
+        const renewed = holdings.createEmptyReplica(handle);
+        renewed.raiseVersion(version, how === 'learn');
+        if (how === 'create') renewed.eligibleVersion = version;
         return true;
       }
       case 'copy': {
         const lead = holdings.primaries.get(source);
         const original = holdings.chunks.get(source);
         if (original === undefined || lead === undefined || !lead.hasValidLease || !lead.ready) return false;
-        const copy = holdings.renew(handle);
-        copy.fill(
+        const copy = holdings.createEmptyReplica(handle);
+        copy.replaceContent(
           version,
           original.read(0, original.length).slice(),
           original.commit,
           original.sessionList,
           [],
         );
-        copy.eligible = version;
+        copy.eligibleVersion = version;
         return true;
       }
     }
@@ -115,7 +115,7 @@ export class Replica {
   #confirmRaise(master: NodeId, { handle, version }: RaiseVersionMessage, ok: boolean): void {
     const chunk = this.#holdings.chunks.get(handle);
     if (ok && chunk?.version !== version) return;
-    const whole = ok && chunk?.isLearning === false;
+    const whole = ok && chunk?.isAwaitingContent === false;
     this.#holdings.send(master, {
       type: 'raised',
       handle,
@@ -131,7 +131,7 @@ export class Replica {
     const [serial, kind, offset, client, seq, data] = mutation;
     const { last, version, handle } = chunk;
     const isUnordered = bugs.has('secondaries-unordered');
-    if (isUnordered ? chunk.has(serial) : serial <= last) return;
+    if (isUnordered ? chunk.hasMutation(serial) : serial <= last) return;
     if (serial > last + 1 && !isUnordered) {
       env.reached('gap-refused');
       return;
@@ -173,7 +173,7 @@ export class Replica {
       return;
     }
     this.#pendingInstalls.delete(handle);
-    chunk.fill(version, concatenate(installing.pieces).slice(), commit, installing.sessions, tail);
+    chunk.replaceContent(version, concatenate(installing.pieces).slice(), commit, installing.sessions, tail);
     this.#acknowledge(from, chunk);
   }
 }

@@ -9,6 +9,6 @@ export function checksumOf(bytes: Uint8Array): number {
 }
 
 /** Caches the checksum of `bytes`. */
-export function rememberSum(bytes: Uint8Array, sum: number): void {
+export function cacheChecksum(bytes: Uint8Array, sum: number): void {
   checksumCache.set(bytes, sum);
 }

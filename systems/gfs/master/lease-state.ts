@@ -15,7 +15,7 @@ export interface Lease {
 /** Options for raising a version. */
 export interface RaiseOptions {
   /** Replicas to exclude because they did not respond to the primary. */
-  readonly without?: readonly NodeId[];
+  readonly excludedReplicas?: readonly NodeId[];
   /** Whether to add replicas up to the configured count. */
   readonly replicate?: boolean;
   /** Set if the chunk starts as a copy of another chunk. */
@@ -23,7 +23,7 @@ export interface RaiseOptions {
 }
 
 export interface PendingChunkCopy {
-  readonly of: Handle;
+  readonly sourceHandle: Handle;
   /** Called after all replicas have confirmed the version. Returns whether the copy may replace the original chunk. */
   readonly settled: () => 'yes' | 'wait' | 'no';
   /** The change to log when the copy replaces the original chunk. */
@@ -31,9 +31,9 @@ export interface PendingChunkCopy {
 }
 
 export interface PendingRaise {
-  readonly wanted: RaiseOptions;
+  readonly options: RaiseOptions;
   version: Version;
-  told: Map<NodeId, RaiseVersionMessage['how']>;
+  instructionByNode: Map<NodeId, RaiseVersionMessage['how']>;
   confirmed: Map<NodeId, { readonly sentAt: number; readonly whole: boolean }>;
   phase: 'logging' | 'telling' | 'settling' | 'coming-into-force';
   deadline: number;
@@ -41,7 +41,7 @@ export interface PendingRaise {
 
 export interface LeaseState {
   lease: Lease | undefined;
-  raising: PendingRaise | undefined;
+  pendingRaise: PendingRaise | undefined;
   /** The earliest time to retry after a failed version raise. */
   notBefore: number;
 }

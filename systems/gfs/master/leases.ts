@@ -61,20 +61,21 @@ export class Leases {
 
   /** Returns the chunk's lease if clients can be directed to its primary. */
   usableLease(handle: Handle): Lease | undefined {
-    const { lease, raising } = this.#stateOf(handle);
-    if (lease === undefined || raising !== undefined || this.#revokedChunks.has(handle)) return undefined;
+    const { lease, pendingRaise } = this.#stateOf(handle);
+    if (lease === undefined || pendingRaise !== undefined || this.#revokedChunks.has(handle))
+      return undefined;
     if (this.#bugs.has('overlapping-leases') && !this.#servers.isAlive(lease.primary)) return undefined;
     return this.#env.now() < lease.expires ? lease : undefined;
   }
 
   isRaising(handle: Handle): boolean {
-    return this.#stateOf(handle).raising !== undefined;
+    return this.#stateOf(handle).pendingRaise !== undefined;
   }
 
   /** Returns whether a chunkserver may hold a lease on the chunk or is about to receive one. */
   isLeased(handle: Handle): boolean {
-    const { lease, raising } = this.#stateOf(handle);
-    if (raising !== undefined) return true;
+    const { lease, pendingRaise } = this.#stateOf(handle);
+    if (pendingRaise !== undefined) return true;
     return lease === undefined ? this.#mayBeForgotten(handle) : this.#env.now() < lease.expires;
   }
 
@@ -107,8 +108,8 @@ export class Leases {
   /** Starts raising the chunk's version, if that is currently allowed. */
   requestRaise(handle: Handle, wanted: RaiseOptions): void {
     const state = this.#stateOf(handle);
-    const { raising, lease, notBefore } = state;
-    if (raising !== undefined || this.#revokedChunks.has(handle) || this.#env.now() < notBefore) return;
+    const { pendingRaise, lease, notBefore } = state;
+    if (pendingRaise !== undefined || this.#revokedChunks.has(handle) || this.#env.now() < notBefore) return;
     const isHeld = this.isLeased(handle) && !this.#bugs.has('overlapping-leases');
     // Raising the version ends the lease of a primary that is alive. If the lease holder is unknown or dead, wait for
     // the lease to expire.
@@ -119,30 +120,35 @@ export class Leases {
     const told = this.#placementFor(handle, wanted);
     if (told.size === 0) return;
     if ([...told.values()].includes('learn') && wanted.copy === undefined) this.#env.reached('re-replicated');
-    state.raising = {
-      wanted,
-      told,
+    state.pendingRaise = {
+      options: wanted,
+      instructionByNode: told,
       version: 0,
       confirmed: new Map(),
       phase: 'logging',
       deadline: 0,
     };
-    this.#raiseVersion(handle, state.raising);
+    this.#raiseVersion(handle, state.pendingRaise);
   }
 
   onRaised(from: NodeId, message: ToMaster & { readonly type: 'raised' }): void {
     const { handle, version, ok, whole, sentAt } = message;
-    const { raising } = this.#stateOf(handle);
-    if (raising?.version !== version || raising.phase !== 'telling' || !raising.told.has(from)) return;
+    const { pendingRaise } = this.#stateOf(handle);
+    if (
+      pendingRaise?.version !== version ||
+      pendingRaise.phase !== 'telling' ||
+      !pendingRaise.instructionByNode.has(from)
+    )
+      return;
     if (ok) {
-      raising.confirmed.set(from, { sentAt, whole });
+      pendingRaise.confirmed.set(from, { sentAt, whole });
       this.#servers.updateReplica(from, handle, { version, state: whole ? 'whole' : 'learning' });
     } else {
       // The replica explicitly rejected the version, so it can be excluded without raising another.
-      raising.told.delete(from);
-      if (raising.wanted.copy === undefined) this.#servers.updateReplica(from, handle, undefined);
+      pendingRaise.instructionByNode.delete(from);
+      if (pendingRaise.options.copy === undefined) this.#servers.updateReplica(from, handle, undefined);
     }
-    this.#settleRaise(handle, raising);
+    this.#settleRaise(handle, pendingRaise);
   }
 
   onGivenUp(from: NodeId, handle: Handle, version: Version): void {
@@ -157,15 +163,15 @@ export class Leases {
     const { lease } = this.#stateOf(handle);
     if (lease?.primary !== from || lease.version !== version) return;
     this.#env.reached('replica-dropped');
-    this.requestRaise(handle, { without: failed });
+    this.requestRaise(handle, { excludedReplicas: failed });
   }
 
   /** Extends the leases of a heartbeat's sender to one full duration from now, and returns them. */
   extendLeases(from: NodeId, leads: readonly Grant[]): readonly Grant[] {
     for (const grant of leads) this.#adoptLease(from, grant);
     const grants: Grant[] = [];
-    for (const [handle, { lease, raising }] of this.#states) {
-      if (lease?.primary !== from || raising !== undefined || this.#revokedChunks.has(handle)) continue;
+    for (const [handle, { lease, pendingRaise }] of this.#states) {
+      if (lease?.primary !== from || pendingRaise !== undefined || this.#revokedChunks.has(handle)) continue;
       const { inForce, raised } = this.#versionsOf(handle);
       if (lease.expires === -Infinity || inForce !== lease.version || raised !== lease.version) continue;
       lease.expires = this.#env.now() + this.#settings.lease;
@@ -178,26 +184,28 @@ export class Leases {
   isGarbage(from: NodeId, handle: Handle, version: Version, isDamaged: boolean): boolean {
     const row = this.#ledger.tables.chunks.get(handle);
     if (row === undefined) return true;
-    if (this.#stateOf(handle).raising?.told.has(from) === true) return false;
+    if (this.#stateOf(handle).pendingRaise?.instructionByNode.has(from) === true) return false;
     if (isDamaged) return this.upToDateReplicas(handle).some(([id]) => id !== from);
     return version < row.inForce && !this.#bugs.has('stale-replica-served');
   }
 
   tick(): void {
     this.#revokeLeases(this.#revokedChunks);
-    for (const [handle, { raising }] of this.#states) {
-      if (raising === undefined) continue;
-      if (raising.phase === 'settling') this.#settleRaise(handle, raising);
-      else if (raising.phase === 'telling') {
-        if (this.#env.now() > raising.deadline) this.#raiseWithoutStragglers(handle, raising);
-        else this.#sendRaises(handle, raising);
+    for (const [handle, { pendingRaise }] of this.#states) {
+      if (pendingRaise === undefined) continue;
+      if (pendingRaise.phase === 'settling') this.#settleRaise(handle, pendingRaise);
+      else if (pendingRaise.phase === 'telling') {
+        if (this.#env.now() > pendingRaise.deadline) this.#raiseWithoutStragglers(handle, pendingRaise);
+        else this.#sendRaises(handle, pendingRaise);
       }
     }
   }
 
   /** Starts re-replication of chunks that have too few replicas. */
   replicate(): void {
-    let under = [...this.#states.values()].filter(({ raising }) => raising?.wanted.replicate === true).length;
+    let under = [...this.#states.values()].filter(
+      ({ pendingRaise }) => pendingRaise?.options.replicate === true,
+    ).length;
     const { liveServers: living } = this.#servers;
     const enough = Math.min(this.#settings.replicas, living.length);
     for (const [handle, { inForce }] of this.#ledger.tables.chunks) {
@@ -206,7 +214,7 @@ export class Leases {
       if (inForce === 0 || whole.length === 0 || whole.length >= enough || this.#isTransferInProgress(handle))
         continue;
       this.requestRaise(handle, { replicate: true });
-      if (this.#stateOf(handle).raising !== undefined) under++;
+      if (this.#stateOf(handle).pendingRaise !== undefined) under++;
     }
   }
 
@@ -238,7 +246,7 @@ export class Leases {
   #placementFor(handle: Handle, wanted: RaiseOptions): Placement {
     const { replicas } = this.#settings;
     if (wanted.copy !== undefined) {
-      const lease = this.usableLease(wanted.copy.of);
+      const lease = this.usableLease(wanted.copy.sourceHandle);
       return lease === undefined ? new Map() : placeCopy(this.#servers, replicas, lease.primary);
     }
     if (this.#versionsOf(handle).inForce === 0) return placeNewChunk(this.#servers, replicas);
@@ -254,47 +262,47 @@ export class Leases {
     this.#env.reached('version-raised');
     this.#ledger.record(['raise', handle, raising.version]);
     this.#ledger.log.whenDurable(() => {
-      if (this.#stateOf(handle).raising !== raising) return;
+      if (this.#stateOf(handle).pendingRaise !== raising) return;
       raising.phase = 'telling';
       raising.deadline = this.#env.now() + this.#settings.secondaryTimeout;
       this.#sendRaises(handle, raising);
     });
   }
 
-  #sendRaises(handle: Handle, { version, told, confirmed, wanted }: PendingRaise): void {
+  #sendRaises(handle: Handle, { version, instructionByNode, confirmed, options }: PendingRaise): void {
     const { inForce: from } = this.#versionsOf(handle);
-    for (const [id, how] of told) {
+    for (const [id, how] of instructionByNode) {
       if (confirmed.has(id)) continue;
-      const source = wanted.copy?.of ?? handle;
+      const source = options.copy?.sourceHandle ?? handle;
       this.#env.send(id, { type: 'raise', handle, version, from, how, source });
     }
   }
 
   /** Raises a higher version without the replicas that did not confirm in time. */
   #raiseWithoutStragglers(handle: Handle, raising: PendingRaise): void {
-    const { told, confirmed } = raising;
+    const { instructionByNode, confirmed } = raising;
     const whole = [...confirmed].filter(([, { whole }]) => whole);
     if (whole.length === 0) {
       this.#abandonRaise(handle);
       return;
     }
     this.#env.reached('raise-narrowed');
-    raising.told = new Map([...told].filter(([id]) => confirmed.has(id)));
+    raising.instructionByNode = new Map([...instructionByNode].filter(([id]) => confirmed.has(id)));
     this.#raiseVersion(handle, raising);
   }
 
   #abandonRaise(handle: Handle): void {
     const state = this.#stateOf(handle);
     // If the raise was for a copy, abandon the copy, because no file will ever reference it.
-    if (state.raising?.wanted.copy !== undefined) this.#ledger.record(['abandon', handle]);
-    state.raising = undefined;
+    if (state.pendingRaise?.options.copy !== undefined) this.#ledger.record(['abandon', handle]);
+    state.pendingRaise = undefined;
     state.notBefore = this.#env.now() + this.#settings.resend;
     this.#onChange();
   }
 
   #settleRaise(handle: Handle, raising: PendingRaise): void {
-    const { told, confirmed, wanted } = raising;
-    if (confirmed.size < told.size) return;
+    const { instructionByNode, confirmed, options } = raising;
+    if (confirmed.size < instructionByNode.size) return;
     if (![...confirmed.values()].some(({ whole }) => whole)) {
       this.#abandonRaise(handle);
       return;
@@ -306,7 +314,7 @@ export class Leases {
       this.#env.reached('lease-waited-out');
       return;
     }
-    const may = wanted.copy?.settled() ?? 'yes';
+    const may = options.copy?.settled() ?? 'yes';
     if (may === 'wait') return;
     if (may === 'no') {
       this.#abandonRaise(handle);
@@ -315,9 +323,9 @@ export class Leases {
     raising.phase = 'coming-into-force';
     this.#ledger.record(['in-force', handle, raising.version]);
     // Log `in-force` first: a file's chunk with no version in force would be treated as empty.
-    if (wanted.copy !== undefined) {
-      this.end(wanted.copy.of);
-      this.#ledger.record(wanted.copy.change);
+    if (options.copy !== undefined) {
+      this.end(options.copy.sourceHandle);
+      this.#ledger.record(options.copy.change);
     }
     this.#ledger.log.whenDurable(() => this.#grantLease(handle, raising));
   }
@@ -330,7 +338,7 @@ export class Leases {
     const drawn = whole[Math.floor(this.#env.random('primary') * whole.length)]!;
     const primary = before !== undefined && whole.includes(before) ? before : drawn;
     const { lease: duration } = this.#settings;
-    state.raising = undefined;
+    state.pendingRaise = undefined;
     state.lease = { primary, version, members: whole, learners, expires: this.#env.now() + duration };
     this.#env.reached('lease-granted');
     if (before !== undefined && before !== primary) this.#env.reached('lease-taken-over');
@@ -345,7 +353,7 @@ export class Leases {
   #adoptLease(from: NodeId, [handle, version, members, learners]: Grant): void {
     const state = this.#stateOf(handle);
     const row = this.#ledger.tables.chunks.get(handle);
-    if (state.lease !== undefined || state.raising !== undefined || row === undefined) return;
+    if (state.lease !== undefined || state.pendingRaise !== undefined || row === undefined) return;
     if (row.inForce !== version || row.raised !== version) return;
     // The lease predates the restart, so it expires by the end of the grace period unless extended.
     state.lease = { primary: from, version, members, learners, expires: this.#graceUntil };
@@ -364,7 +372,7 @@ export class Leases {
   #stateOf(handle: Handle): LeaseState {
     let state = this.#states.get(handle);
     if (state === undefined) {
-      state = { lease: undefined, raising: undefined, notBefore: 0 };
+      state = { lease: undefined, pendingRaise: undefined, notBefore: 0 };
       this.#states.set(handle, state);
     }
     return state;

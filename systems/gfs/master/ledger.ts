@@ -4,7 +4,7 @@ import type { MarkingEnv } from '../marks.ts';
 import type { Settings } from '../settings.ts';
 import type { DiskToken } from '../../contract.ts';
 import { OperationLog } from './operation-log.ts';
-import { recordIn, Tables, type LastResponse, type MetadataChange } from './tables.ts';
+import { parseLogRecord, Tables, type LastResponse, type MetadataChange } from './tables.ts';
 
 export class Ledger {
   readonly tables = new Tables();
@@ -28,7 +28,7 @@ export class Ledger {
     const torn = this.log.recover(
       (checkpoint) => this.tables.restore(checkpoint),
       (json) => {
-        const record = recordIn(json);
+        const record = parseLogRecord(json);
         if (record !== undefined) this.tables.apply(record);
         return record !== undefined;
       },

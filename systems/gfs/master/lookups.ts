@@ -141,7 +141,7 @@ export class Lookups {
     const copy = this.#ledger.tables.nextHandle;
     this.#leases.requestRaise(copy, {
       copy: {
-        of: shared,
+        sourceHandle: shared,
         settled: () => {
           const answer = this.#mayReplaceShared(path, index, shared);
           if (answer === 'wait') this.#confirmedCopies.add(copy);
@@ -170,7 +170,7 @@ export class Lookups {
   }
 
   #answer(request: RequestId, response: Response | { readonly refused: Refusal }): void {
-    this.#ledger.log.beforeAnswer(() => this.#env.reply(request, response));
+    this.#ledger.log.whenSafeToAnswer(() => this.#env.reply(request, response));
   }
 }
 

@@ -94,7 +94,7 @@ export class Master implements Node {
     if (!isMasterRequest(body)) this.#env.reply(id, { refused: 'bad-request' });
     else if (body.f === 'list') {
       const paths = [...this.ledger.tables.files.keys()].sort();
-      this.ledger.log.beforeAnswer(() => this.#env.reply(id, { ok: paths }));
+      this.ledger.log.whenSafeToAnswer(() => this.#env.reply(id, { ok: paths }));
     } else if (body.f === 'locate') this.#lookups.onRequest(id, body);
     else this.#names.onRequest(id, body);
     this.#afterChange();

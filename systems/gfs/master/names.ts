@@ -124,7 +124,7 @@ export class Names {
   }
 
   #answer(request: RequestId, response: Response): void {
-    this.#ledger.log.beforeAnswer(() => this.#env.reply(request, response));
+    this.#ledger.log.whenSafeToAnswer(() => this.#env.reply(request, response));
   }
 }
 

@@ -98,7 +98,7 @@ export class OperationLog {
   }
 
   /** Like `whenDurable`, for responses to clients. The `master-acks-before-log` bug skips the wait. */
-  beforeAnswer(then: () => void): void {
+  whenSafeToAnswer(then: () => void): void {
     if (this.#options.answersEarly) then();
     else this.whenDurable(then);
   }

@@ -27,13 +27,13 @@ export function placeNextVersion(
   servers: Servers,
   replicas: number,
   current: readonly NodeId[],
-  { without = [], replicate }: RaiseOptions,
+  { excludedReplicas = [], replicate }: RaiseOptions,
 ): Placement {
   const placement: Placement = new Map();
-  for (const id of current) if (!without.includes(id)) placement.set(id, 'hold');
+  for (const id of current) if (!excludedReplicas.includes(id)) placement.set(id, 'hold');
   if (replicate === true && placement.size > 0) {
     const missing = Math.max(0, replicas - placement.size);
-    for (const id of servers.choose(missing, [...current, ...without])) placement.set(id, 'learn');
+    for (const id of servers.choose(missing, [...current, ...excludedReplicas])) placement.set(id, 'learn');
   }
   return placement;
 }

@@ -141,14 +141,15 @@ export class Tables {
     this.nextHandle = json.nextHandle;
     const rows = (list: Json | undefined): readonly (readonly Json[])[] =>
       isList(list) ? list.filter((row): row is readonly Json[] => isList(row)) : [];
-    for (const [path, of] of rows(files)) if (typeof path === 'string') this.files.set(path, chunksIn(of));
+    for (const [path, of] of rows(files))
+      if (typeof path === 'string') this.files.set(path, parseChunkHandles(of));
     for (const [handle, inForce, raised, shares] of rows(chunks)) {
       if (isCount(handle) && isCount(inForce) && isCount(raised) && isCount(shares)) {
         this.chunks.set(handle, { inForce, raised, shares });
       }
     }
     for (const [at, of] of rows(trash))
-      if (typeof at === 'number') this.trash.push({ at, chunks: chunksIn(of) });
+      if (typeof at === 'number') this.trash.push({ at, chunks: parseChunkHandles(of) });
     for (const [client, seq, outcome] of rows(answered)) {
       if (isCount(client) && isCount(seq) && isText(outcome, 100))
         this.#rememberResponse([client, seq, outcome]);
@@ -189,12 +190,12 @@ export class Tables {
   }
 }
 
-function chunksIn(json: Json | undefined): ChunkHandles {
+function parseChunkHandles(json: Json | undefined): ChunkHandles {
   return isList(json) ? json.map((handle) => (isCount(handle) ? handle : null)) : [];
 }
 
 /** Parses a log record. Returns undefined if it is malformed. */
-export function recordIn(json: Json | undefined): LogRecord | undefined {
+export function parseLogRecord(json: Json | undefined): LogRecord | undefined {
   if (!isObject(json) || !isChange(json.change)) return undefined;
   const { change, by } = json;
   if (by === undefined) return { change };

@@ -10,7 +10,7 @@
 import type { Completion, Invocation, Message as Carried, NodeId } from '../../contract.ts';
 import { TranscriptPlayer } from '../../testing/transcript-player.ts';
 import { isObject } from '../../../history/json.ts';
-import { textOf } from '../bytes.ts';
+import { bytesToText } from '../bytes.ts';
 import { Chunkserver } from '../chunkserver/chunkserver.ts';
 import { system } from '../index.ts';
 import { Master } from '../master/master.ts';
@@ -84,7 +84,7 @@ export class Transcript extends TranscriptPlayer {
     const { chunks, primaries: leads } = node.holdings;
     const held = [...chunks.values()].map((chunk) => {
       const { handle, version, commit, last, length } = chunk;
-      const state = chunk.damaged ? ' damaged' : chunk.isLearning ? ' learning' : '';
+      const state = chunk.damaged ? ' damaged' : chunk.isAwaitingContent ? ' learning' : '';
       const leading = leads.get(handle)?.hasValidLease === true ? ' leads' : '';
       return ` ${handle}@${version}${state}${leading} commit ${commit}/${last} length ${length}`;
     });
@@ -163,7 +163,7 @@ function describeMessage(message: Message): string | undefined {
     case 'given-up':
       return `${message.type} ${formatChunk(message)}`;
     case 'push':
-      return `push ${JSON.stringify(textOf(message.data))} then ${message.chain.join(' ') || 'no node'}`;
+      return `push ${JSON.stringify(bytesToText(message.data))} then ${message.chain.join(' ') || 'no node'}`;
     case 'pushed':
       return 'pushed';
   }
@@ -177,5 +177,5 @@ function formatMutation([serial, kind, offset, , , data]: Extract<
   Message,
   { type: 'begin' }
 >['tail'][number]): string {
-  return `${serial} ${kind} at ${offset}${data === null ? '' : ` ${JSON.stringify(textOf(data))}`}`;
+  return `${serial} ${kind} at ${offset}${data === null ? '' : ` ${JSON.stringify(bytesToText(data))}`}`;
 }

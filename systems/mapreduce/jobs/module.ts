@@ -18,7 +18,7 @@ export function addModule(path: string, module: unknown): void {
   loadedJobs.set(path, { name: 'module', map, reduce, combine });
 }
 
-export function moduleAt(path: string): Job | undefined {
+export function getLoadedJob(path: string): Job | undefined {
   return loadedJobs.get(path);
 }
 

@@ -12,7 +12,7 @@ import type { Json } from '../../contract.ts';
 import { grep } from './grep.ts';
 import { invertedIndex } from './inverted-index.ts';
 import type { Job } from './job.ts';
-import { moduleAt } from './module.ts';
+import { getLoadedJob } from './module.ts';
 import { textFromSeed } from './text.ts';
 import { wordCount } from './word-count.ts';
 
@@ -58,7 +58,7 @@ function jobOf(kind: Json | undefined, pattern: Json | undefined, module: string
         return `the pattern ${JSON.stringify(pattern)} is not a regular expression`;
       }
     case 'module':
-      return moduleAt(module) ?? 'there is no module; name one in the option `module`';
+      return getLoadedJob(module) ?? 'there is no module; name one in the option `module`';
     default:
       return 'the kind of a job is word-count, inverted-index, grep or module';
   }

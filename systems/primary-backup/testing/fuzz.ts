@@ -25,7 +25,7 @@ export interface FuzzOptions {
   readonly bugs?: readonly string[];
   readonly nodes?: number;
   readonly options?: OptionValues;
-  readonly troubles?: Partial<FaultWeights>;
+  readonly faultWeights?: Partial<FaultWeights>;
   /** Relative weight of each operation. */
   readonly mix?: { readonly [f: string]: number };
   readonly clients?: number;
@@ -62,11 +62,11 @@ class PrimaryBackupFuzz extends Fuzz {
         seed: options.seed,
         clients: options.clients ?? 5,
         mix: options.mix ?? OPERATION_WEIGHTS,
-        troubles: { ...ALL_FAULTS, ...options.troubles },
-        firstTrouble: 500,
-        pace: 350,
-        thinking: 40,
-        down: 500,
+        faultWeights: { ...ALL_FAULTS, ...options.faultWeights },
+        firstFaultDelayMs: 500,
+        maxFaultIntervalMs: 350,
+        maxThinkTimeMs: 40,
+        maxDowntimeMs: 500,
         recovery: 2000,
       },
       (draws, hooks) =>
@@ -105,7 +105,7 @@ class PrimaryBackupFuzz extends Fuzz {
   protected injectFault(name: string, primary: NodeId): boolean {
     switch (name) {
       case 'partPair':
-        this.cluster.partition([primary], [this.inRole('backup')]);
+        this.cluster.partition([primary], [this.nodeWithRole('backup')]);
         return true;
       case 'isolatePrimary':
         this.cutOff([primary]);
@@ -125,7 +125,7 @@ class PrimaryBackupFuzz extends Fuzz {
   protected finalRounds(): boolean {
     let live = this.finalRound();
     for (let round = 0; round < 2; round++) {
-      const primary = this.inRole('primary');
+      const primary = this.nodeWithRole('primary');
       this.pause(primary);
       this.advance(1000);
       this.finalRound();

@@ -1,7 +1,7 @@
 /** Releases that show their status only to a user, or only to root, and compact only for root. */
 import { expect, test } from 'vitest';
 import type { ProgramEnv } from '../../program.ts';
-import { clientFor, envOf, httpResponse, invokeAndWait, mockServer } from '../testing/mock.ts';
+import { clientFor, envWithPorts, httpResponse, invokeAndWait, mockServer } from '../testing/mock.ts';
 import { system } from './index.ts';
 
 const fakeRunOnNode = async (): Promise<string> => '';
@@ -26,7 +26,7 @@ async function member() {
     else if (user !== 'root') socket.write(refusal('permission denied'));
     else answer({ leader: '11', raftTerm: '3' });
   });
-  return { env: envOf(port), state };
+  return { env: envWithPorts(port), state };
 }
 
 test('with `auth`, the status is read as root, with one login for each start of the etcd member', async () => {

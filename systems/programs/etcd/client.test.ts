@@ -1,5 +1,5 @@
 import { expect, onTestFinished, test } from 'vitest';
-import { clientFor, envOf, httpResponse, invokeAndWait, mockServer } from '../testing/mock.ts';
+import { clientFor, envWithPorts, httpResponse, invokeAndWait, mockServer } from '../testing/mock.ts';
 import { system } from './index.ts';
 
 const GET = { f: 'get', key: 'k1' };
@@ -12,7 +12,7 @@ test('the client decodes responses and reuses one connection', async () => {
   // The gateway omits members that are false.
   const bodies = [{ kvs: [{ key: 'azE=', value: 'Nw==', mod_revision: '2' }] }, {}, { succeeded: true }, {}];
   const { port, connections } = await mockServer((_, socket, n) => socket.write(response(bodies[n]!)));
-  const client = clientFor(system, envOf(port));
+  const client = clientFor(system, envWithPorts(port));
   expect(await invokeAndWait(client, GET)).toEqual({ type: 'ok', node: 'n1', value: '7' });
   expect(await invokeAndWait(client, GET)).toEqual({ type: 'ok', node: 'n1', value: null });
   expect(await invokeAndWait(client, CAS)).toEqual({ type: 'ok', node: 'n1' });
@@ -30,13 +30,13 @@ test.each([
       n === lost ? socket.destroy() : socket.write(response({})),
     );
     const add = { f: 'add', key: 'k1', value: 2, object: 'counter' };
-    expect((await invokeAndWait(clientFor(system, envOf(port)), add)).type).toBe(type);
+    expect((await invokeAndWait(clientFor(system, envWithPorts(port)), add)).type).toBe(type);
   },
 );
 
 test('a client first connects to the node that it was assigned', async () => {
   const { port } = await mockServer((_, socket) => socket.write(response({})));
-  const env = { ...envOf(port, port, port), home: 'n3' };
+  const env = { ...envWithPorts(port, port, port), home: 'n3' };
   expect((await invokeAndWait(clientFor(system, env), GET)).node).toBe('n3');
 });
 
@@ -44,7 +44,7 @@ test("a follower's status names its leader, even if the leader was seen by an ea
   const member = (id: string) =>
     mockServer((_, socket) => socket.write(response({ header: { member_id: id }, leader: '11' })));
   const ports = [(await member('11')).port, (await member('22')).port];
-  const status = (node: string) => system.program.status!(envOf(...ports), node, async () => '');
+  const status = (node: string) => system.program.status!(envWithPorts(...ports), node, async () => '');
   expect(await status('n1')).toMatchObject({ role: 'leader', leader: 'n1' });
   expect(await status('n2')).toMatchObject({ role: 'follower', leader: 'n1' });
 });
@@ -60,7 +60,7 @@ test.each([
     const { port, received } = await mockServer((_, socket) =>
       socket.write(response({ succeeded: branch === 'success', responses: [{ response_txn: inner }] })),
     );
-    const client = system.createClient(envOf(port), { bugs: [], options: { requests } });
+    const client = system.createClient(envWithPorts(port), { bugs: [], options: { requests } });
     onTestFinished(() => client.close());
     expect((await invokeAndWait(client, CAS)).type).toBe(type);
     expect(bodyOf(received.join(''))).toMatchObject({
@@ -73,7 +73,7 @@ test.each([false, true])(
   'with `reads: serializable`, only final reads are sent as linearizable (final: %s)',
   async (final) => {
     const { port, received } = await mockServer((_, socket) => socket.write(response({})));
-    const client = system.createClient(envOf(port), { bugs: [], options: { reads: 'serializable' } });
+    const client = system.createClient(envWithPorts(port), { bugs: [], options: { reads: 'serializable' } });
     onTestFinished(() => client.close());
     await invokeAndWait(client, { f: 'read', key: 'k1', object: 'set', ...(final && { final }) });
     expect(received.join('').includes('serializable')).toBe(!final);
@@ -86,7 +86,7 @@ test.each([
   ['3.4.3', '/v3/'],
 ])('the HTTP gateway of etcd %s is at %s', async (version, path) => {
   const { port, received } = await mockServer((_, socket) => socket.write(response({})));
-  await invokeAndWait(clientFor(system, { ...envOf(port), versionOf: () => version }), GET);
+  await invokeAndWait(clientFor(system, { ...envWithPorts(port), versionOf: () => version }), GET);
   expect(received[0]).toContain(`POST ${path}kv/range`);
 });
 
@@ -94,7 +94,7 @@ test("with `requests: beside-history`, a write's transaction also reads an old r
   const { port, received } = await mockServer((_, socket) =>
     socket.write(response({ succeeded: true, responses: [{ response_put: {} }, { response_range: {} }] })),
   );
-  const client = clientFor(system, envOf(port), { requests: 'beside-history' });
+  const client = clientFor(system, envWithPorts(port), { requests: 'beside-history' });
   expect((await invokeAndWait(client, { f: 'put', key: 'k1', value: '7' })).type).toBe('ok');
   expect(bodyOf(received.join(''))).toMatchObject({
     success: [{ requestPut: { key: 'azE=' } }, { requestRange: { revision: 1 } }],
@@ -112,7 +112,7 @@ test.each([
       if (text.includes('/lock/lock') && ++locks === 1) socket.destroy();
       else socket.write(response(text.includes('/lease/grant') ? { ID: String(++grants) } : { TTL }));
     });
-    const client = clientFor(system, envOf(port), { locks: 'service' });
+    const client = clientFor(system, envWithPorts(port), { locks: 'service' });
     const acquire = { f: 'acquire', key: 'k1', object: 'lease', value: { holder: `h${lease}`, ttl: 2000 } };
     expect((await invokeAndWait(client, acquire)).type).toBe('info');
     expect((await invokeAndWait(client, acquire)).type).toBe('ok');

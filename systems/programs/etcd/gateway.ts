@@ -65,7 +65,7 @@ export function addressOf(env: ProgramEnv, node: NodeId): Address {
 }
 
 /** Returns the request that logs in with the plan's `system.login`, if there is one. */
-function planLogin(env: ProgramEnv, node: NodeId): Request | undefined {
+function planLoginRequest(env: ProgramEnv, node: NodeId): Request | undefined {
   const given = env.reach(node, CLIENT_PORT).login;
   return given && loginRequest(given.user ?? 'root', given.password ?? '');
 }
@@ -82,18 +82,18 @@ export async function sendAsObserver(
 ): Promise<HttpResponse> {
   const send = (one: Request, token?: string): Promise<HttpResponse> =>
     sendOnce(addressOf(env, node), httpRequest(env, node, one, token), timeout, new PlainHttpSender());
-  const given = planLogin(env, node);
+  const given = planLoginRequest(env, node);
   const known = given === undefined ? rootTokens() : tokenByMember();
   if (given === undefined || known.has(node)) {
     const response = await send(request, known.get(node));
     if (!NEEDS_LOGIN.test(response.body) || (given === undefined && !authState().isEnabled)) return response;
     known.delete(node);
   }
-  known.set(node, tokenIn(await send(given ?? loginRequest('root'))));
+  known.set(node, parseToken(await send(given ?? loginRequest('root'))));
   return send(request, known.get(node));
 }
 
-function tokenIn(response: HttpResponse): string {
+function parseToken(response: HttpResponse): string {
   return String(fieldOf(resultOf(response), 'token'));
 }
 
@@ -106,7 +106,7 @@ export class Gateway {
   constructor(env: ProgramEnv, hasAuth: boolean, forms: readonly string[]) {
     this.#env = env;
     this.#requestForms = forms;
-    this.#hasAuth = hasAuth || planLogin(env, env.nodes[0]!) !== undefined;
+    this.#hasAuth = hasAuth || planLoginRequest(env, env.nodes[0]!) !== undefined;
   }
 
   /** `canTakeEffect` is false for a request that only reads. */
@@ -142,7 +142,7 @@ export class Gateway {
         node,
         String(
           fieldOf(
-            await this.#send(planLogin(this.#env, node) ?? loginRequest(USER), attempt, false),
+            await this.#send(planLoginRequest(this.#env, node) ?? loginRequest(USER), attempt, false),
             'token',
           ),
         ),
@@ -166,7 +166,7 @@ export async function sendAsRoot(env: ProgramEnv, node: NodeId, request: Request
   const send = (one: Request, token?: string): Promise<HttpResponse> =>
     sendOnce(env.reach(node, CLIENT_PORT), httpRequest(env, node, one, token), ADMIN_TIMEOUT);
   if (!authState().isEnabled) return send(request);
-  return send(request, tokenIn(await send(loginRequest('root'))));
+  return send(request, parseToken(await send(loginRequest('root'))));
 }
 
 export async function sendAdminRequest(env: ProgramEnv, node: NodeId, request: Request): Promise<Json> {

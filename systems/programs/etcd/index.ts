@@ -1,7 +1,7 @@
 /** An unmodified etcd cluster in which every node is a member. Clients use the JSON gateway. */
 import type { OptionValues } from '../../contract.ts';
 import type { ProgramEnv, ProgramSystem } from '../../program.ts';
-import { clientOf } from '../kit/client.ts';
+import { createAdapterClient } from '../kit/client.ts';
 import { STORE_OBJECTS } from '../kit/store.ts';
 import { isAtLeast } from '../kit/version.ts';
 import { actions } from './actions.ts';
@@ -125,7 +125,7 @@ export const system: ProgramSystem = {
     status: statusOf,
   },
   createClient: (env, { options }) =>
-    clientOf(
+    createAdapterClient(
       env,
       new EtcdAdapter(env as ProgramEnv, {
         serializable: options['reads'] === 'serializable',

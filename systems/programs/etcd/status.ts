@@ -21,26 +21,26 @@ interface MemberStatus {
 const nodesById = perRun(() => new Map<string, NodeId>());
 
 export async function statusOf(env: ProgramEnv, node: NodeId): Promise<ProgramStatus> {
-  return (await memberAt(env, node)).status;
+  return (await fetchMemberStatus(env, node)).status;
 }
 
 export async function allHaveLeader(env: ProgramEnv, nodes: readonly NodeId[]): Promise<boolean> {
-  const members = await Promise.all(nodes.map((node) => memberAt(env, node)));
+  const members = await Promise.all(nodes.map((node) => fetchMemberStatus(env, node)));
   return members.every(({ hasLeader }) => hasLeader);
 }
 
-async function memberAt(env: ProgramEnv, node: NodeId): Promise<MemberStatus> {
+async function fetchMemberStatus(env: ProgramEnv, node: NodeId): Promise<MemberStatus> {
   const response = await sendAsObserver(env, node, { path: '/v3/maintenance/status', body: {} }, TIMEOUT);
-  if (response.status === 200) return fromStatus(node, JSON.parse(response.body) as Json);
+  if (response.status === 200) return parseStatusResponse(node, JSON.parse(response.body) as Json);
   // Some releases, such as 3.5.30 and 3.6.0 to 3.6.11, show the status only to root.
   if (response.body.includes('permission denied')) {
     const metrics = await sendOnce(addressOf(env, node), { method: 'GET', path: '/metrics' }, TIMEOUT);
-    if (metrics.status === 200) return fromMetrics(node, metrics.body);
+    if (metrics.status === 200) return parseMetrics(node, metrics.body);
   }
   throw new Error(`${node}: ${statusText(response)}`);
 }
 
-function fromStatus(node: NodeId, status: Json): MemberStatus {
+function parseStatusResponse(node: NodeId, status: Json): MemberStatus {
   const own = String(fieldOf(fieldOf(status, 'header'), 'member_id'));
   const leader = String(fieldOf(status, 'leader'));
   const applied = Number(fieldOf(status, 'raftAppliedIndex'));
@@ -57,7 +57,7 @@ function fromStatus(node: NodeId, status: Json): MemberStatus {
   };
 }
 
-function fromMetrics(node: NodeId, metrics: string): MemberStatus {
+function parseMetrics(node: NodeId, metrics: string): MemberStatus {
   const isSet = (gauge: string): boolean => new RegExp(`^etcd_server_${gauge} 1$`, 'm').test(metrics);
   return {
     hasLeader: isSet('has_leader'),

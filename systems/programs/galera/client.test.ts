@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import type { Client } from '../../contract.ts';
-import { clientFor, envOf, invokeAndWait } from '../testing/mock.ts';
+import { clientFor, envWithPorts, invokeAndWait } from '../testing/mock.ts';
 import { okPacket, mysqlError, mysqlServer } from '../testing/mysql.ts';
 import { system } from './index.ts';
 import { closedPort } from '../../../testing/ports.ts';
@@ -8,7 +8,7 @@ import { closedPort } from '../../../testing/ports.ts';
 const ADD = { f: 'add', key: 'k1', value: 7 };
 const CAS = { f: 'cas', key: 'k1', value: ['1', '2'] };
 
-const clientOf = (...ports: readonly number[]): Client => clientFor(system, envOf(...ports));
+const clientOf = (...ports: readonly number[]): Client => clientFor(system, envWithPorts(...ports));
 
 test('a statement that found nothing to change is a mismatch', async () => {
   let rows = 1;

@@ -18,7 +18,7 @@ export interface Adapter {
 const TIMEOUT: Outcome = { kind: 'error', error: 'timeout' };
 const NO_CONNECTION: Outcome = { kind: 'error', error: 'timeout while connecting' };
 
-export function clientOf(env: ClientEnv, adapter: Adapter): Client {
+export function createAdapterClient(env: ClientEnv, adapter: Adapter): Client {
   const choice = adapter.routing === 'own' ? undefined : new NodeChoice(env, adapter.routing);
   let cancelCurrent: (() => void) | undefined;
   return {
@@ -28,7 +28,7 @@ export function clientOf(env: ClientEnv, adapter: Adapter): Client {
         if (attempt.isOver) return;
         cancelTimer();
         attempt.end(outcome.kind === 'error' || outcome.kind === 'refused');
-        choice?.learn(invocation, outcome, attempt);
+        choice?.recordOutcome(invocation, outcome, attempt);
         done(completionOf(invocation, outcome, attempt));
       };
       const cancelTimer = env.after(timeout, () => finish(attempt.wasConnected ? TIMEOUT : NO_CONNECTION));

@@ -17,7 +17,7 @@ function clientAt(home: string, routing: Routing = 'leader-writes') {
   const ask = (invocation: Invocation, outcome: Outcome = { kind: 'ok' }, isReachable = true): string => {
     const attempt = new Attempt(env, choice.nodeFor(invocation), 1000);
     if (isReachable) attempt.sending();
-    choice.learn(invocation, outcome, attempt);
+    choice.recordOutcome(invocation, outcome, attempt);
     return attempt.node!;
   };
   return { clock, ask };

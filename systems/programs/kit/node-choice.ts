@@ -24,7 +24,7 @@ export class NodeChoice {
   constructor(env: ClientEnv, routing: Routing) {
     this.#env = env;
     this.#routing = routing;
-    this.#homeNode = homeOf(env);
+    this.#homeNode = homeNodeOf(env);
   }
 
   nodeFor(invocation: Invocation): NodeId {
@@ -32,7 +32,7 @@ export class NodeChoice {
     return this.#env.now() < (this.#avoidedUntil.get(this.#homeNode) ?? 0) ? this.#fallback! : this.#homeNode;
   }
 
-  learn(invocation: Invocation, { kind }: Outcome, { node, wasConnected }: Attempt): void {
+  recordOutcome(invocation: Invocation, { kind }: Outcome, { node, wasConnected }: Attempt): void {
     // A final read is repeated until it succeeds, so any error is a reason to try another node.
     const isUseless =
       kind === 'refused' || (kind === 'error' && (!wasConnected || invocation.final === true));
@@ -53,6 +53,6 @@ export class NodeChoice {
 }
 
 /** Returns the node that the host assigned to this client, or a random node if the host assigned none. */
-export function homeOf(env: ClientEnv): NodeId {
+export function homeNodeOf(env: ClientEnv): NodeId {
   return env.home ?? env.nodes[Math.floor(env.random('node') * env.nodes.length)]!;
 }

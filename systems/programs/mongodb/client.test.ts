@@ -1,6 +1,6 @@
 import { BSON } from 'mongodb';
 import { expect, test } from 'vitest';
-import { clientFor, envOf, invokeAndWait } from '../testing/mock.ts';
+import { clientFor, envWithPorts, invokeAndWait } from '../testing/mock.ts';
 import { mongoAnswer, mongoServer } from '../testing/mongodb.ts';
 import { system } from './index.ts';
 
@@ -14,7 +14,7 @@ test('a final read avoids a secondary, which may lag', async () => {
     socket.write(mongoAnswer(needsPrimary ? { ok: 0, code: 10_107, errmsg: 'not master' } : cursor([])));
   });
   const primary = await mongoServer((socket) => socket.write(mongoAnswer(cursor(['1']))));
-  const client = clientFor(system, envOf(secondary.port, primary.port));
+  const client = clientFor(system, envWithPorts(secondary.port, primary.port));
   const read = { f: 'read', key: 'k1', object: 'set' };
   expect(await invokeAndWait(client, read, 60_000)).toMatchObject({ type: 'ok', node: 'n1', value: [] });
   expect(await invokeAndWait(client, { ...read, final: true }, 60_000)).toMatchObject({
@@ -43,7 +43,7 @@ test.each([
     const { port } = await mongoServer((socket) =>
       ++requests === 1 ? socket.destroy() : socket.write(mongoAnswer(answer)),
     );
-    const client = clientFor(system, envOf(port), { retries: true });
+    const client = clientFor(system, envWithPorts(port), { retries: true });
     const cas = { f: 'cas', key: 'k1', value: ['1', '2'] };
     expect((await invokeAndWait(client, cas)).type).toBe(retried);
     expect(requests).toBe(2);

@@ -1,7 +1,7 @@
 /** MongoDB as a replica set or, with `system.kinds`, as a sharded cluster. */
 import type { NodeId, ProgramStatus } from '../../contract.ts';
 import type { Command, NodeProgram, ProgramEnv, ProgramNode, ProgramSystem } from '../../program.ts';
-import { clientOf } from '../kit/client.ts';
+import { createAdapterClient } from '../kit/client.ts';
 import { isAtLeast } from '../kit/version.ts';
 import { MongoAdapter } from './client.ts';
 import { CONFIG_SET, createCollections, formCluster, replicaSets } from './cluster.ts';
@@ -129,7 +129,7 @@ export const system: ProgramSystem = {
       retries: options['retries'] === true,
       socketTimeout: Number(options['socketTimeout']),
     });
-    return clientOf(env, adapter);
+    return createAdapterClient(env, adapter);
   },
 };
 

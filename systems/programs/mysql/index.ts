@@ -16,7 +16,7 @@ import {
   withSqlClient,
   type Server,
 } from '../sql/system.ts';
-import { followPrimary, promote, rowsOf } from './replication.ts';
+import { followPrimary, promote, queryRows } from './replication.ts';
 import { commandOf, INIT_FILE, setUp } from './server.ts';
 
 const mysqlServer: Server = {
@@ -100,6 +100,6 @@ export const system = withSqlClient(mysqlServer, {
 });
 
 async function roleOf(env: ProgramEnv, node: NodeId): Promise<string> {
-  const [row] = await rowsOf(env, node, `select if(@@global.read_only, 'standby', 'primary') as role`);
+  const [row] = await queryRows(env, node, `select if(@@global.read_only, 'standby', 'primary') as role`);
   return String(row?.['role']);
 }

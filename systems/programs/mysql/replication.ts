@@ -11,7 +11,7 @@ import { isMariaDb, ROLE_FILE, SOURCE_FILE } from './server.ts';
 const PROBE_TIMEOUT = 3000;
 const CHANGE_TIMEOUT = 60_000;
 
-export async function rowsOf(
+export async function queryRows(
   env: ProgramEnv,
   node: NodeId,
   text: string,
@@ -50,7 +50,7 @@ export async function followPrimary(env: ProgramEnv, node: NodeId, runOn: RunOn)
 export async function promote(env: ProgramEnv, node: NodeId, runOn: RunOn): Promise<string> {
   const version = env.versionOf?.(node);
   const { replica } = replicationKeywords(version);
-  const send = (text: string): Promise<readonly Row[]> => rowsOf(env, node, text, CHANGE_TIMEOUT);
+  const send = (text: string): Promise<readonly Row[]> => queryRows(env, node, text, CHANGE_TIMEOUT);
   await send(`stop ${replica} io_thread`);
   const [status] = await send(`show ${replica} status`);
   if (status === undefined) throw new Error(`${node} is not a standby`);

@@ -27,7 +27,7 @@ export async function setUp(node: ProgramNode, run: (command: Command) => Promis
   const script = `printf '[mysqld]\\n%s\\n' "$1" >${ROLE_FILE}; echo "$2" >${SOURCE_FILE}`;
   await run({ argv: ['sh', '-c', script, 'sh', role, at(nodes[0]!, mysql.login.port)] });
   // A starting server deletes the temporary tables of every other server with the same tmpdir.
-  const common = ['--no-defaults', `--datadir=${data}/db`, `--tmpdir=${data}`, ...sizesOf(version)];
+  const common = ['--no-defaults', `--datadir=${data}/db`, `--tmpdir=${data}`, ...sizeArguments(version)];
   const noKeys = ['auto-generate-certs', 'sha256-password-auto-generate-rsa-keys'].map(
     (name) => `--loose-${name}=0`,
   );
@@ -59,19 +59,19 @@ export function commandOf(node: ProgramNode): Command {
       '--max-connect-errors=4294967295',
       '--character-set-server=utf8mb4',
       '--collation-server=utf8mb4_bin',
-      ...sizesOf(version),
+      ...sizeArguments(version),
       `--innodb-flush-log-at-trx-commit=${String(options['flush'])}`,
       `--sync-binlog=${options['flush'] === 1 ? 1 : 0}`,
       '--log-bin=binlog',
       '--loose-binlog-format=ROW',
       `--server-id=${nodes.indexOf(id) + 1}`,
-      ...(nodes.length > 1 ? replicationOf(node) : []),
+      ...(nodes.length > 1 ? replicationArguments(node) : []),
       ...serverSettings(options).map((setting) => `--${setting}`),
     ],
   };
 }
 
-function sizesOf(version: string | undefined): readonly string[] {
+function sizeArguments(version: string | undefined): readonly string[] {
   const hasCapacity = !isMariaDb(version) && isAtLeast(version, '8.0.30');
   return [
     '--innodb-buffer-pool-size=32M',
@@ -79,7 +79,7 @@ function sizesOf(version: string | undefined): readonly string[] {
   ];
 }
 
-function replicationOf({ id, nodes, options, version }: ProgramNode): readonly string[] {
+function replicationArguments({ id, nodes, options, version }: ProgramNode): readonly string[] {
   const isMaria = isMariaDb(version);
   const [source, replica] =
     !isMaria && isAtLeast(version, '8.0.26') ? ['source', 'replica'] : ['master', 'slave'];

@@ -1,7 +1,7 @@
 import type { Socket } from 'node:net';
 import { expect, onTestFinished, test, vi } from 'vitest';
-import { clientFor, envOf, invokeAndWait } from '../testing/mock.ts';
-import { GREETING, pgError, pgErrorAlone, postgresServer, recoveryRow } from '../testing/postgres.ts';
+import { clientFor, envWithPorts, invokeAndWait } from '../testing/mock.ts';
+import { GREETING, pgError, pgFatalError, postgresServer, recoveryRow } from '../testing/postgres.ts';
 import { system } from './index.ts';
 import { closedPort } from '../../../testing/ports.ts';
 
@@ -10,12 +10,13 @@ const READ_ONLY_TXN = { f: 'txn', value: [['r', 'k1', null]] };
 const answerWithRows = (socket: Socket): void => void socket.write(recoveryRow(false));
 const silentServer = () => postgresServer({ greet: () => undefined });
 const standbyServer = () => postgresServer({ isStandby: true, answer: answerWithRows });
-const envFor = (servers: readonly { readonly port: number }[]) => envOf(...servers.map(({ port }) => port));
+const envFor = (servers: readonly { readonly port: number }[]) =>
+  envWithPorts(...servers.map(({ port }) => port));
 
 test('a connection that is still open after an operation is reused by the next', async () => {
   let greeted: Socket | undefined;
   const slow = await postgresServer({ greet: (socket) => (greeted ??= socket) });
-  const client = clientFor(system, envOf(slow.port));
+  const client = clientFor(system, envWithPorts(slow.port));
   expect(await invokeAndWait(client, PUT, 1)).toEqual({ type: 'fail', error: 'timeout while connecting' });
   const next = invokeAndWait(client, PUT);
   await expect.poll(() => greeted).toBeDefined();
@@ -35,7 +36,7 @@ test('a server that does not answer does not block the search for the primary', 
 });
 
 test('without a primary, the error says why each node was rejected', async () => {
-  const env = envOf(await closedPort(), (await standbyServer()).port);
+  const env = envWithPorts(await closedPort(), (await standbyServer()).port);
   const error = 'no primary (n1: ECONNREFUSED, n2: standby)';
   expect(await invokeAndWait(clientFor(system, env), PUT)).toEqual({ type: 'fail', error });
 });
@@ -65,7 +66,7 @@ test('the session has the isolation level of the plan, whatever the environment 
   vi.stubEnv('PGOPTIONS', '-c default_transaction_read_only=on');
   onTestFinished(() => void vi.unstubAllEnvs());
   const { port, received } = await postgresServer();
-  const client = clientFor(system, envOf(port), { isolation: 'serializable' });
+  const client = clientFor(system, envWithPorts(port), { isolation: 'serializable' });
   expect((await invokeAndWait(client, PUT)).type).toBe('ok');
   expect(received[0]).toContain('options\0-c default_transaction_isolation=serializable\0');
 });
@@ -74,7 +75,7 @@ test.each(['FEHLER', 'ERREUR', 'ОШИБКА'])(
   'a serialization failure with the severity %s is a fail',
   async (severity) => {
     const { port } = await postgresServer({ answer: (socket) => socket.write(pgError(severity, '40001')) });
-    expect(await invokeAndWait(clientFor(system, envOf(port)), PUT)).toMatchObject({
+    expect(await invokeAndWait(clientFor(system, envWithPorts(port)), PUT)).toMatchObject({
       type: 'fail',
       error: '40001',
     });
@@ -82,6 +83,6 @@ test.each(['FEHLER', 'ERREUR', 'ОШИБКА'])(
 );
 
 test('a localized error that ends the session leaves the outcome unknown', async () => {
-  const { port } = await postgresServer({ answer: (socket) => socket.end(pgErrorAlone('ВАЖНО', '40001')) });
-  expect((await invokeAndWait(clientFor(system, envOf(port)), PUT)).type).toBe('info');
+  const { port } = await postgresServer({ answer: (socket) => socket.end(pgFatalError('ВАЖНО', '40001')) });
+  expect((await invokeAndWait(clientFor(system, envWithPorts(port)), PUT)).type).toBe('info');
 });

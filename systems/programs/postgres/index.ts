@@ -114,7 +114,9 @@ const postgresServer: Server = {
     },
     status: statusOf,
     cannotUpgrade: (from, to) =>
-      majorOf(from) === majorOf(to) ? undefined : 'another major version needs `pg_upgrade` to read the data',
+      majorVersion(from) === majorVersion(to)
+        ? undefined
+        : 'another major version needs `pg_upgrade` to read the data',
     actions: {
       promote: {
         about: 'make a standby a primary that takes writes',
@@ -184,7 +186,7 @@ function settingsOf({ id, nodes, at, address, data, options, version }: ProgramN
   ];
 }
 
-function majorOf(version: string): string | undefined {
+function majorVersion(version: string): string | undefined {
   return /^9\.\d+|^\d+/.exec(version)?.[0];
 }
 

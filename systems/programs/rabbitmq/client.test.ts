@@ -12,14 +12,14 @@ import {
   nackFrame,
   returnFrames,
 } from '../testing/amqp.ts';
-import { clientFor, envOf, invokeAndWait } from '../testing/mock.ts';
+import { clientFor, envWithPorts, invokeAndWait } from '../testing/mock.ts';
 import { system } from './index.ts';
 import { closedPort } from '../../../testing/ports.ts';
 
 const ENQUEUE = { f: 'enqueue', key: 'k1', value: 7 };
 const DEQUEUE = { f: 'dequeue', key: 'k1' };
 
-const clientOf = (...ports: readonly number[]): Client => clientFor(system, envOf(...ports));
+const clientOf = (...ports: readonly number[]): Client => clientFor(system, envWithPorts(...ports));
 
 test('an enqueue succeeds once the broker confirms it, and a dequeue acknowledges its message', async () => {
   const { port, methods } = await mockBroker((name, socket) => {

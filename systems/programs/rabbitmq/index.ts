@@ -5,7 +5,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Json, NodeId, OptionValues } from '../../contract.ts';
 import type { ProgramEnv, ProgramNode, ProgramSystem, RunOn } from '../../program.ts';
-import { clientOf } from '../kit/client.ts';
+import { createAdapterClient } from '../kit/client.ts';
 import { isAtLeast } from '../kit/version.ts';
 import { RabbitAdapter } from './client.ts';
 import { AMQP_PORT, connectToBroker, closeConnection, TLS_PORT } from './connection.ts';
@@ -100,7 +100,7 @@ export const system: ProgramSystem = {
     },
   },
   createClient: (env, { options }) =>
-    clientOf(env, new RabbitAdapter(env as ProgramEnv, argumentsOf(options, env.nodes.length))),
+    createAdapterClient(env, new RabbitAdapter(env as ProgramEnv, argumentsOf(options, env.nodes.length))),
 };
 
 /** Returns why the release cannot apply an option. Only a running broker knows its version quickly. */

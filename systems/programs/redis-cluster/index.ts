@@ -5,7 +5,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { NodeId } from '../../contract.ts';
 import type { ProgramEnv, ProgramSystem } from '../../program.ts';
-import { clientOf } from '../kit/client.ts';
+import { createAdapterClient } from '../kit/client.ts';
 import { STORE_OBJECTS } from '../kit/store.ts';
 import { deleteLibrary } from '../redis/clean-up.ts';
 import { RedisAdapter, REDIS_PORT } from '../redis/client.ts';
@@ -21,7 +21,7 @@ import {
   REPLICATION_ACTIONS,
   commandAction,
   serverCommandLine,
-  settingsOf,
+  settingArguments,
   whySpins,
   WAIT_OPTION,
 } from '../redis/shared.ts';
@@ -80,7 +80,7 @@ export const system: ProgramSystem = {
         String(options['nodeTimeout']),
         '--cluster-announce-ip',
         addressOf(id),
-        ...settingsOf(options),
+        ...settingArguments(options),
       ],
     }),
     async settle(env, runOn) {
@@ -93,7 +93,8 @@ export const system: ProgramSystem = {
     async ready(env, nodes) {
       const answers = await Promise.all(nodes.map((node) => isServing(env, node)));
       return (
-        answers.every((answer) => answer) && (await replicasOf(env, nodes)) === Math.ceil(nodes.length / 2)
+        answers.every((answer) => answer) &&
+        (await countSyncedReplicas(env, nodes)) === Math.ceil(nodes.length / 2)
       );
     },
     status: statusOf,
@@ -110,7 +111,7 @@ export const system: ProgramSystem = {
   },
   createClient(env: ProgramEnv, { options }) {
     const confirmation = () => (options['wait'] ? { words: ['wait', 1], copies: 1 } : undefined);
-    return clientOf(env, new RedisAdapter(env, new ClusterRoute(env), { options, confirmation }));
+    return createAdapterClient(env, new RedisAdapter(env, new ClusterRoute(env), { options, confirmation }));
   },
 };
 
@@ -119,7 +120,7 @@ async function isServing(env: ProgramEnv, node: NodeId): Promise<boolean> {
 }
 
 /** Counts the replicas that have finished their initial sync. A master killed before that is never replaced. */
-async function replicasOf(env: ProgramEnv, nodes: readonly NodeId[]): Promise<number> {
+async function countSyncedReplicas(env: ProgramEnv, nodes: readonly NodeId[]): Promise<number> {
   const roles = await Promise.all(nodes.map((node) => sendCommand(env, node, ['role'])));
   return roles.filter((role) => Array.isArray(role) && role[0] === 'slave' && role[3] === 'connected').length;
 }

@@ -2,7 +2,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { NodeId } from '../../contract.ts';
 import { ActionSkipped, type Action, type ProgramEnv } from '../../program.ts';
-import { sendCommand, nodeAt } from '../redis/probes.ts';
+import { sendCommand, findNodeByAddress } from '../redis/probes.ts';
 import { ErrorReply, type RespValue } from '../wire/resp.ts';
 
 /** How long a slot stays in migration before and after its keys move, so that clients meet both states, in ms. */
@@ -40,10 +40,10 @@ async function send(env: ProgramEnv, node: NodeId, ...words: readonly string[]):
 }
 
 /** Chooses a slot that has keys on another master than `node`. */
-async function moveTo(env: ProgramEnv, node: NodeId): Promise<SlotMove> {
+async function chooseSlotMove(env: ProgramEnv, node: NodeId): Promise<SlotMove> {
   const lines = String(await send(env, node, 'cluster', 'nodes')).matchAll(MASTER_LINE);
   const masters = [...lines].flatMap(([, id = '', host = '', port = '']): MasterNode[] => {
-    const named = nodeAt(env, host, Number(port));
+    const named = findNodeByAddress(env, host, Number(port));
     return named === undefined ? [] : [{ node: named, id, host, port }];
   });
   const target = masters.find((master) => master.node === node);
@@ -105,7 +105,7 @@ function slotMoveAction(about: string, migrate: (env: ProgramEnv, move: SlotMove
   return {
     about,
     async run(env, node) {
-      const move = await moveTo(env, node);
+      const move = await chooseSlotMove(env, node);
       await migrate(env, move);
       return `moved slot ${move.slot} from ${move.source.node}`;
     },

@@ -2,7 +2,7 @@
 import { expect, test } from 'vitest';
 import type { Client } from '../../contract.ts';
 import type { ProgramEnv } from '../../program.ts';
-import { clientFor, envOf, invokeAndWait, mockServer } from '../testing/mock.ts';
+import { clientFor, envWithPorts, invokeAndWait, mockServer } from '../testing/mock.ts';
 import { system } from './index.ts';
 import { closedPort } from '../../../testing/ports.ts';
 
@@ -12,7 +12,7 @@ const PUT = { f: 'put', key: 'k1', value: '7' };
 const HOSTS = ['127.0.0.1', 'localhost'];
 
 function clientOf(ports: readonly number[], options = {}): Client {
-  const plain = envOf(...ports);
+  const plain = envWithPorts(...ports);
   const env: ProgramEnv = {
     ...plain,
     reach: (node, port) => ({ ...plain.reach(node, port), host: HOSTS[plain.nodes.indexOf(node)]! }),

@@ -2,7 +2,7 @@
 import type { NodeId } from '../../contract.ts';
 import type { ProgramEnv } from '../../program.ts';
 import type { Route } from '../redis/client.ts';
-import { nodeAt } from '../redis/probes.ts';
+import { findNodeByAddress } from '../redis/probes.ts';
 
 /** Matches a redirection such as `MOVED 3999 10.9.0.2:6379`: its kind, the slot and a node's address. */
 const REDIRECTION_PATTERN = /^(MOVED|ASK) \d+ (\S+):(\d+)$/;
@@ -31,12 +31,12 @@ export class ClusterRoute implements Route {
     else this.#masters.set(key, master);
   }
 
-  importerIn(error: string): NodeId | undefined {
+  importingNode(error: string): NodeId | undefined {
     return this.#redirectTarget('ASK', error);
   }
 
   #redirectTarget(kind: string, error: string): NodeId | undefined {
     const [, found, host, port] = REDIRECTION_PATTERN.exec(error) ?? [];
-    return found === kind ? nodeAt(this.#env, host!, Number(port)) : undefined;
+    return found === kind ? findNodeByAddress(this.#env, host!, Number(port)) : undefined;
   }
 }

@@ -5,7 +5,7 @@
  */
 import type { NodeId, OptionValues } from '../../contract.ts';
 import type { Command, ProgramEnv, ProgramNode, ProgramSystem } from '../../program.ts';
-import { clientOf } from '../kit/client.ts';
+import { createAdapterClient } from '../kit/client.ts';
 import { STORE_OBJECTS } from '../kit/store.ts';
 import { deleteLibrary } from '../redis/clean-up.ts';
 import { RedisAdapter, REDIS_PORT } from '../redis/client.ts';
@@ -20,7 +20,7 @@ import {
   MARKS,
   REPLICATION_ACTIONS,
   commandAction,
-  settingsOf,
+  settingArguments,
   whySpins,
   WAIT_OPTION,
 } from '../redis/shared.ts';
@@ -104,7 +104,7 @@ export const system: ProgramSystem = {
   createClient(env: ProgramEnv, { options }) {
     const copies = nodesWithProcess('redis', env).length - 1;
     const confirmation = () => (options['wait'] ? { words: ['wait', copies], copies } : undefined);
-    return clientOf(
+    return createAdapterClient(
       env,
       new RedisAdapter(env, new SentinelRoute(env, String(options['group'])), { options, confirmation }),
     );
@@ -112,7 +112,7 @@ export const system: ProgramSystem = {
 };
 
 function serverCommand({ options }: ProgramNode): Command {
-  return { argv: ['redis-server', 'redis.conf', ...settingsOf(options)] };
+  return { argv: ['redis-server', 'redis.conf', ...settingArguments(options)] };
 }
 
 /** Uses `redis-server`, so that a Sentinel is always of the same release as the servers. */

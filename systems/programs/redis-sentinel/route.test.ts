@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { clientFor, envOf, invokeAndWait, mockServer } from '../testing/mock.ts';
+import { clientFor, envWithPorts, invokeAndWait, mockServer } from '../testing/mock.ts';
 import { system } from './index.ts';
 
 const respArray = (...items: unknown[]) =>
@@ -14,7 +14,7 @@ test('a final read goes to the master of the latest failover', async () => {
         socket.write(text.includes('sentinel') ? respArray('config-epoch', epoch) : respArray(...elements));
     });
   const [replaced, current] = await Promise.all([node(0, [1]), node(1, [2])]);
-  const client = clientFor(system, envOf(replaced.port, current.port));
+  const client = clientFor(system, envWithPorts(replaced.port, current.port));
   const read = { f: 'read', key: 'k1', object: 'set' };
 
   expect(await invokeAndWait(client, read)).toEqual({ type: 'ok', node: 'n1', value: [1] });

@@ -2,7 +2,7 @@
 import type { NodeId } from '../../contract.ts';
 import type { ProgramEnv } from '../../program.ts';
 import type { Route } from '../redis/client.ts';
-import { sendCommand, nodeAt } from '../redis/probes.ts';
+import { sendCommand, findNodeByAddress } from '../redis/probes.ts';
 import type { RespValue } from '../wire/resp.ts';
 
 export const SENTINEL_PORT = 26379;
@@ -31,7 +31,7 @@ export async function masterAccordingTo(
   group: string,
 ): Promise<NodeId | undefined> {
   const answer = await askSentinel(env, node, ['sentinel', 'get-master-addr-by-name', group]);
-  return answer && nodeAt(env, String(answer[0]), Number(answer[1]));
+  return answer && findNodeByAddress(env, String(answer[0]), Number(answer[1]));
 }
 
 /** Returns undefined unless the reply is a list. */

@@ -7,7 +7,7 @@ export type CommandWords = readonly (string | number)[];
 export interface Batch {
   readonly commands: readonly CommandWords[];
   /** Returns the reply that the single command would have had. */
-  replyIn(replies: readonly RespValue[]): RespValue;
+  extractReply(replies: readonly RespValue[]): RespValue;
   /** Returns the commands that depend on the replies, if there are any. They then determine the reply. */
   next?(replies: readonly RespValue[]): Batch | undefined;
 }
@@ -18,6 +18,6 @@ export const singleCommand = (
   decode = (reply: RespValue): RespValue => reply,
 ): Batch => ({
   commands: [words],
-  replyIn: ([reply = null]) => (reply instanceof ErrorReply ? reply : decode(reply)),
+  extractReply: ([reply = null]) => (reply instanceof ErrorReply ? reply : decode(reply)),
 });
 export const firstItem = (reply: RespValue): RespValue => (Array.isArray(reply) ? firstReply(reply) : reply);

@@ -1,5 +1,5 @@
 import { expect, onTestFinished, test } from 'vitest';
-import { clientFor, envOf, invokeAndWait, mockServer } from '../testing/mock.ts';
+import { clientFor, envWithPorts, invokeAndWait, mockServer } from '../testing/mock.ts';
 import { system } from './index.ts';
 
 test('the client decodes replies that arrive in pieces, and reuses one connection', async () => {
@@ -7,7 +7,7 @@ test('the client decodes replies that arrive in pieces, and reuses one connectio
   const { port, connections } = await mockServer((_, socket, n) => {
     for (const piece of replies[n]!) socket.write(piece);
   });
-  const client = clientFor(system, envOf(port));
+  const client = clientFor(system, envWithPorts(port));
   const read = { f: 'read', key: 'k1', object: 'set' };
   expect(await invokeAndWait(client, read)).toEqual({ type: 'ok', node: 'n1', value: [7, '13'] });
   expect(await invokeAndWait(client, read)).toEqual({ type: 'ok', node: 'n1', value: [] });
@@ -24,7 +24,7 @@ test.each([
   [{ f: 'cas', value: [null, '1'] }, 'setnx k1 1'],
 ])('the operation %j is sent as %s', async (invocation, command) => {
   const { port, received } = await mockServer((_, socket) => socket.write(':1\r\n'));
-  await invokeAndWait(clientFor(system, envOf(port)), { key: 'k1', ...invocation });
+  await invokeAndWait(clientFor(system, envWithPorts(port)), { key: 'k1', ...invocation });
   expect(
     received[0]!
       .split('\r\n')
@@ -39,7 +39,7 @@ test.each(['7', 7, 'json:7', { a: [1] }, false])('the value %j is read back with
     if (n === 0) stored = text.split('\r\n').slice(-3).join('\r\n');
     socket.write(n === 0 ? '+OK\r\n' : stored);
   });
-  const client = clientFor(system, envOf(port));
+  const client = clientFor(system, envWithPorts(port));
   await invokeAndWait(client, { f: 'put', key: 'k1', value });
   expect((await invokeAndWait(client, { f: 'get', key: 'k1' })).value).toEqual(value);
 });
@@ -52,7 +52,7 @@ test.each([
   ['-LOADING Redis is loading\r\n+OK\r\n-ERR EXEC without MULTI\r\n', 'info'],
 ])('a transaction that is answered with %j has the outcome %s', async (replies, type) => {
   const { port } = await mockServer((text, socket) => text.includes('exec') && socket.write(replies));
-  const client = system.createClient(envOf(port), { bugs: [], options: { commands: 'transaction' } });
+  const client = system.createClient(envWithPorts(port), { bugs: [], options: { commands: 'transaction' } });
   onTestFinished(() => client.close());
   expect((await invokeAndWait(client, { f: 'put', key: 'k1', value: 'a' })).type).toBe(type);
 });
@@ -65,7 +65,7 @@ test.each([
   const { port } = await mockServer((text, socket) =>
     socket.write(text.includes('waitaof') ? reply : '+OK\r\n'),
   );
-  const client = system.createClient(envOf(port), { bugs: [], options: { waitaof: true } });
+  const client = system.createClient(envWithPorts(port), { bugs: [], options: { waitaof: true } });
   onTestFinished(() => client.close());
   expect((await invokeAndWait(client, { f: 'put', key: 'k1', value: 'a' })).type).toBe(type);
 });
@@ -89,7 +89,7 @@ test.each([
       for (const line of text.split('\r\n'))
         if (Object.hasOwn(replies, line)) socket.write(`${replies[line as keyof typeof replies]}\r\n`);
     });
-    const client = clientFor(system, envOf(port), { commands: 'watch' });
+    const client = clientFor(system, envWithPorts(port), { commands: 'watch' });
     expect(await invokeAndWait(client, { f: 'cas', key: 'k1', value: ['7', '8'] })).toMatchObject(outcome);
   },
 );
@@ -101,7 +101,7 @@ test.each([
   const { port } = await mockServer((text, socket) =>
     socket.write(text.includes('save') ? reply : '+OK\r\n'),
   );
-  const client = clientFor(system, envOf(port), { save: true });
+  const client = clientFor(system, envWithPorts(port), { save: true });
   expect((await invokeAndWait(client, { f: 'put', key: 'k1', value: 'a' })).type).toBe(type);
 });
 
@@ -116,7 +116,7 @@ test.each([
     const { port, received } = await mockServer((_, socket, n) =>
       socket.write(n === 0 ? `${reply}\r\n` : ':1\r\n'),
     );
-    const client = clientFor(system, envOf(port), { commands: 'synonyms' });
+    const client = clientFor(system, envWithPorts(port), { commands: 'synonyms' });
     expect((await invokeAndWait(client, { f: 'cas', key: 'k1', value: ['7', '8'] })).type).toBe(type);
     const words = received.map((text) => text.split('\r\n').filter((line) => /^[^*$]/.test(line)));
     expect(words.map((one) => (one[0] === 'eval' ? 'eval' : one.join(' ')))).toEqual(sent);
@@ -127,7 +127,7 @@ test("on a running server, the function library has the run's prefix and is dele
   const { port, received } = await mockServer((text, socket) =>
     socket.write('+OK\r\n'.repeat(text.match(/^\*/gm)!.length)),
   );
-  const env = { ...envOf(port), prefix: 'faultline_ab_' };
+  const env = { ...envWithPorts(port), prefix: 'faultline_ab_' };
   const options = { commands: 'function' };
   await invokeAndWait(clientFor(system, env, options), { f: 'put', key: 'k1', value: '1' });
   expect(received.join('')).toMatch(/name=faultline_ab_call\n.*register_function\('faultline_ab_call'/);

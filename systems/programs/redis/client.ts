@@ -26,7 +26,7 @@ export interface Route {
   /** Called if the node refused a command or lost its connection. `error` may name the right node. */
   forget(key: string, error: string): void;
   /** Returns the node that an ASK error names. It is importing the key's slot, and serves only the next request. */
-  importerIn?(error: string): NodeId | undefined;
+  importingNode?(error: string): NodeId | undefined;
   beforeFinalRead?(): void;
 }
 
@@ -81,7 +81,7 @@ export class RedisAdapter implements Adapter {
         return this.#confirmWrite(invocation, outcome(reply), connection, attempt);
       const failure = outcomeOfError(reply.message);
       if (failure.kind !== 'refused') return failure;
-      importer = this.#route.importerIn?.(reply.message);
+      importer = this.#route.importingNode?.(reply.message);
       if (importer === undefined) this.#route.forget(key, reply.message);
       if ((importer === undefined && failure.error !== 'MOVED') || redirects === MAX_REDIRECTS)
         return failure;
@@ -149,5 +149,5 @@ async function send(batch: Batch, connection: Resp, isAsking: boolean): Promise<
   };
   const replies = await Promise.all(commands.map(ask));
   const next = batch.next?.(replies);
-  return next === undefined ? batch.replyIn(replies) : send(next, connection, isAsking);
+  return next === undefined ? batch.extractReply(replies) : send(next, connection, isAsking);
 }

@@ -44,7 +44,7 @@ function functionLibrary(name: string): string {
 function loadThenCall(load: CommandWords, call: CommandWords): Batch {
   return {
     commands: [load, call],
-    replyIn: ([loaded, reply = null]) =>
+    extractReply: ([loaded, reply = null]) =>
       loaded instanceof ErrorReply && reply instanceof ErrorReply && reply.message.includes('not found')
         ? loaded
         : reply,
@@ -53,13 +53,13 @@ function loadThenCall(load: CommandWords, call: CommandWords): Batch {
 
 /** A compare-and-set by optimistic locking: reads the watched key, and writes it in a transaction. */
 function watchedCas(key: string | number, expected: string | number, value: string | number): Batch {
-  const ending = (reply: RespValue): Batch => ({ commands: [['unwatch']], replyIn: () => reply });
+  const ending = (reply: RespValue): Batch => ({ commands: [['unwatch']], extractReply: () => reply });
   return {
     commands: [
       ['watch', key],
       ['get', key],
     ],
-    replyIn: firstReply,
+    extractReply: firstReply,
     next(replies) {
       const error = replies.find((reply) => reply instanceof ErrorReply);
       if (error !== undefined) return ending(error);
@@ -72,7 +72,7 @@ function watchedCas(key: string | number, expected: string | number, value: stri
 export function inTransaction(commands: readonly CommandWords[]): Batch {
   return {
     commands: [['multi'], ...commands, ['exec']],
-    replyIn(replies) {
+    extractReply(replies) {
       const executed = replies.at(-1) ?? null;
       const error = replies.find((reply) => reply instanceof ErrorReply);
       // If MULTI failed, the server ran the commands individually instead of atomically.
@@ -116,12 +116,12 @@ export const FORMS: { readonly [name: string]: Form } = {
   'slow-script': (words, draw) =>
     draw(SLOW_SHARE) === 0 ? asScript(words, SLOW_SCRIPTS[draw(SLOW_SCRIPTS.length)]) : singleCommand(words),
   transaction(words) {
-    const { commands, replyIn } = inTransaction([words]);
-    return { commands, replyIn: (replies) => firstItem(replyIn(replies)) };
+    const { commands, extractReply } = inTransaction([words]);
+    return { commands, extractReply: (replies) => firstItem(extractReply(replies)) };
   },
   pipeline: (words) => ({
     commands: [['ping'], words, ['ping']],
-    replyIn: (replies) => firstReply(replies.slice(1)),
+    extractReply: (replies) => firstReply(replies.slice(1)),
   }),
 };
 

@@ -1,6 +1,6 @@
 /** A single Redis server. It must keep all acknowledged writes only if it syncs after every write. */
 import type { ProgramEnv, ProgramSystem } from '../../program.ts';
-import { clientOf } from '../kit/client.ts';
+import { createAdapterClient } from '../kit/client.ts';
 import { STORE_OBJECTS } from '../kit/store.ts';
 import { deleteLibrary } from './clean-up.ts';
 import { RedisAdapter, REDIS_PORT } from './client.ts';
@@ -15,7 +15,7 @@ import {
   MARK_PATTERNS,
   MARKS,
   serverCommandLine,
-  settingsOf,
+  settingArguments,
   whySpins,
 } from './shared.ts';
 
@@ -76,7 +76,7 @@ export const system: ProgramSystem = {
         options['save'] === true ? 'no' : 'yes',
         '--appendfsync',
         options['waitaof'] && !hasWaitAof(version) ? 'always' : String(options['appendfsync']),
-        ...settingsOf(options),
+        ...settingArguments(options),
       ],
     }),
     ready: answersPing,
@@ -93,6 +93,6 @@ export const system: ProgramSystem = {
         : options['save'] === true
           ? { words: ['save'] }
           : undefined;
-    return clientOf(env, new RedisAdapter(env, route, { options, confirmation }));
+    return createAdapterClient(env, new RedisAdapter(env, route, { options, confirmation }));
   },
 };

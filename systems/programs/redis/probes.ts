@@ -46,7 +46,7 @@ export async function answersPing(env: ProgramEnv, nodes: readonly NodeId[]): Pr
 }
 
 /** Returns the node at an address that a server has named. The port decides only between nodes on the same host. */
-export function nodeAt(env: ProgramEnv, host: string, port: number): NodeId | undefined {
+export function findNodeByAddress(env: ProgramEnv, host: string, port: number): NodeId | undefined {
   const onHost = env.nodes.filter((node) =>
     [node, env.reach(node, REDIS_PORT).host, ...(env.resolved?.(node) ?? [])].includes(host),
   );
@@ -60,6 +60,6 @@ export async function statusOf(env: ProgramEnv, node: NodeId): Promise<ProgramSt
   if (!Array.isArray(answer)) return undefined;
   const [role, ...rest] = answer as readonly RespValue[];
   if (role === 'master') return { role: 'master', leader: node, logEnd: Number(rest[0]) };
-  const leader = nodeAt(env, String(rest[0]), Number(rest[1]));
+  const leader = findNodeByAddress(env, String(rest[0]), Number(rest[1]));
   return { role: 'replica', leader: leader ?? null, logEnd: Number(rest[3]) };
 }

@@ -58,7 +58,7 @@ export function ineffectiveOptions({ options, operations }: Pick<RunShape, 'opti
 }
 
 /** Returns the option `settings` as arguments of the server. */
-export function settingsOf(options: OptionValues): readonly string[] {
+export function settingArguments(options: OptionValues): readonly string[] {
   const settings = String(options['settings'])
     .split(',')
     .map((setting) => setting.trim());
@@ -71,7 +71,7 @@ export function whySpins(
   version: string | undefined,
   executable: string | undefined,
 ): string | undefined {
-  const settings = settingsOf(options);
+  const settings = settingArguments(options);
   const threads = settings.includes('--io-threads')
     ? Number(settings[settings.lastIndexOf('--io-threads') + 1])
     : 1;

@@ -88,7 +88,10 @@ const SYNONYMS: SynonymTable = {
 const poppedElement = (reply: RespValue): RespValue =>
   Array.isArray(reply) ? firstItem(firstReply(reply.slice(1))) : null;
 /** The reply is that of the first command. The others change only expiry times, so they may fail. */
-const withFollowUps = (...commands: readonly CommandWords[]): Batch => ({ commands, replyIn: firstReply });
+const withFollowUps = (...commands: readonly CommandWords[]): Batch => ({
+  commands,
+  extractReply: firstReply,
+});
 
 /** Commands and options that only some releases of Redis or Valkey have. */
 const NEWER_SYNONYMS: SynonymTable = {

@@ -40,7 +40,9 @@ export function transactionFor(
   ];
   return {
     key: HASH_TAG,
-    batch: isScript ? { commands: [script], replyIn: ([reply]) => reply ?? null } : inTransaction(commands),
+    batch: isScript
+      ? { commands: [script], extractReply: ([reply]) => reply ?? null }
+      : inTransaction(commands),
     outcome(reply) {
       if (!Array.isArray(reply) || reply.length !== steps.length)
         throw new Error('the reply does not match the transaction');

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { clientFor, envOf, httpResponse, invokeAndWait, mockServer } from '../testing/mock.ts';
+import { clientFor, envWithPorts, httpResponse, invokeAndWait, mockServer } from '../testing/mock.ts';
 import { system } from './index.ts';
 
 const hexName = (text: string): string => `x${Buffer.from(text).toString('hex')}`;
@@ -17,7 +17,7 @@ const NOT_FOUND = httpResponse(404, '');
 /** Returns a function that reads the set `key` from a filer that answers each request with `answer`. */
 async function createSetReader(key: string, answer: (path: string) => string) {
   const { port } = await mockServer((text, socket) => socket.write(answer(text.split(' ')[1]!)));
-  const client = clientFor(system, envOf(port));
+  const client = clientFor(system, envWithPorts(port));
   return (more: { readonly final?: true } = {}) =>
     invokeAndWait(client, { f: 'read', key, object: 'set', ...more });
 }

@@ -5,7 +5,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { NodeId, ProgramStatus } from '../../contract.ts';
 import type { Command, Kind, ProgramEnv, ProgramNode, ProgramSystem } from '../../program.ts';
-import { clientOf } from '../kit/client.ts';
+import { createAdapterClient } from '../kit/client.ts';
 import { sendOnce, statusText, type HttpRequest } from '../kit/http.ts';
 import { FILER_PORT, FilerAdapter } from './client.ts';
 
@@ -108,7 +108,7 @@ export const system: ProgramSystem = {
     },
   },
   createClient: (env, { options }) =>
-    clientOf(env, new FilerAdapter(env as ProgramEnv, { fsync: options['fsync'] === true })),
+    createAdapterClient(env, new FilerAdapter(env as ProgramEnv, { fsync: options['fsync'] === true })),
 };
 
 function weedCommand(

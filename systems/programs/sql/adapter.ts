@@ -5,7 +5,7 @@ import type { ProgramEnv } from '../../program.ts';
 import type { Attempt } from '../kit/attempt.ts';
 import type { Adapter } from '../kit/client.ts';
 import { Connections } from '../kit/connections.ts';
-import { homeOf } from '../kit/node-choice.ts';
+import { homeNodeOf } from '../kit/node-choice.ts';
 import { errorText, isRead, type Outcome } from '../kit/outcome.ts';
 import { newClientName, storeOperation } from '../kit/store.ts';
 import type { Database } from './database.ts';
@@ -56,7 +56,7 @@ export class SqlAdapter implements Adapter {
     let isUnreplicated = false;
     const query: RunQuery = async (text, purpose, values) => {
       const answer = send(text, purpose, values);
-      const result = await (text.includes(prepared.prefix) ? prepared.awaiting(session, answer) : answer);
+      const result = await (text.includes(prepared.prefix) ? prepared.trackAnswer(session, answer) : answer);
       isUnreplicated ||= attempt.wasSent && result.isUnreplicated === true;
       return result;
     };
@@ -107,7 +107,7 @@ export class SqlAdapter implements Adapter {
         values: { isolation: settings.isolation, txn },
         pause: settings.pause,
         isOnStandby: target === 'standby',
-        locate: (key) => database.locate(key),
+        locate: (key) => database.placeholdersForKey(key),
         random: () => this.#env.random('statement'),
         query,
         committing: () => attempt.sending(),
@@ -122,7 +122,7 @@ export class SqlAdapter implements Adapter {
       const outcome: Outcome | undefined =
         dialect.noEffect(error, attempt.wasSent && !isRead(invocation)) ??
         (isAnswer && !attempt.wasSent ? { kind: 'declined', error: errorText(error) } : undefined);
-      // `clientOf` closes the connection after an error or a refusal, which also rolls back.
+      // `createAdapterClient` closes the connection after an error or a refusal, which also rolls back.
       if (outcome === undefined) throw error;
       if (outcome.kind === 'refused') return outcome;
       // MySQL undoes only the failed statement after some errors, and the next `begin` would commit the rest.
@@ -170,7 +170,7 @@ export class SqlAdapter implements Adapter {
       const node = target.slice('node '.length);
       return { node, connection: await connect(node) };
     }
-    const home = nodes.indexOf(homeOf(this.#env));
+    const home = nodes.indexOf(homeNodeOf(this.#env));
     // Standbys follow the first primary in `nodes`, so the last node that accepts writes was promoted last.
     const candidates =
       target === 'primary' ? nodes.toReversed() : [...nodes.slice(home), ...nodes.slice(0, home)];

@@ -1,7 +1,7 @@
 import { expect, onTestFinished, test } from 'vitest';
 import type { Invocation } from '../../contract.ts';
-import { clientOf } from '../kit/client.ts';
-import { envOf, invokeAndWait } from '../testing/mock.ts';
+import { createAdapterClient } from '../kit/client.ts';
+import { envWithPorts, invokeAndWait } from '../testing/mock.ts';
 import { SqlAdapter } from './adapter.ts';
 import { FORM_GROUPS } from './catalogue.ts';
 import { Database } from './database.ts';
@@ -52,9 +52,9 @@ function start(
       isPresent: 'is present',
     }),
   };
-  const env = envOf(0);
+  const env = envWithPorts(0);
   const database = new Database(dialect, { ...SETTINGS, ...settings });
-  const client = clientOf(env, new SqlAdapter(env, database));
+  const client = createAdapterClient(env, new SqlAdapter(env, database));
   onTestFinished(() => client.close());
   return { sent, client, database, env };
 }
@@ -158,9 +158,9 @@ test('a final read goes to the primary, because a standby may lag', async () => 
     }),
     isStandby: async ({ cancel: port }) => port === '2',
   };
-  const env = envOf(1, 2);
+  const env = envWithPorts(1, 2);
   const database = new Database(dialect, { ...SETTINGS, reads: 'standby' });
-  const client = clientOf(env, new SqlAdapter(env, database));
+  const client = createAdapterClient(env, new SqlAdapter(env, database));
   onTestFinished(() => client.close());
   const read = txn(['r', 'k3', null]);
 

@@ -53,7 +53,7 @@ export class Database {
   }
 
   /** Returns the primary, or the first node if all nodes are equal. */
-  async writer(env: ProgramEnv): Promise<NodeId> {
+  async findWritableNode(env: ProgramEnv): Promise<NodeId> {
     if (this.settings.reads === undefined || env.nodes.length === 1) return env.nodes[0]!;
     const connect = (node: NodeId) => this.connect(env, node);
     const { node, connection } = await findServer(this.dialect, connect, 'primary', env.nodes.toReversed());
@@ -74,7 +74,7 @@ export class Database {
   /** Creates the schema and leaves out the forms that the server does not support. */
   async setUp(env: ProgramEnv): Promise<void> {
     if (env.prefix === undefined && this.dialect.name === 'mysql') await this.#createDatabase(env);
-    const node = await this.writer(env);
+    const node = await this.findWritableNode(env);
     if (env.prefix !== undefined) {
       await this.queryOnce(env, node, [`create schema ${env.prefix}`]);
       this.prepared.prefix = env.prefix;
@@ -100,7 +100,7 @@ export class Database {
   async #createDatabase(env: ProgramEnv): Promise<void> {
     const { login } = this.settings;
     const server = new Database(this.dialect, { ...this.settings, login: { ...login, database: '' } });
-    const node = await server.writer(env);
+    const node = await server.findWritableNode(env);
     try {
       await this.queryOnce(env, node, []);
     } catch (error) {
@@ -130,7 +130,7 @@ export class Database {
    * Returns the values of the placeholders `{key}` and `{table}`. The key `k12` becomes 12, and keys with other names
    * get negative numbers.
    */
-  locate(key: Json): PlaceholderValues {
+  placeholdersForKey(key: Json): PlaceholderValues {
     const name = typeof key === 'string' ? key : JSON.stringify(key);
     let number = /^k[1-9]\d{0,7}$/.test(name) ? Number(name.slice(1)) : this.#keyNumbers.get(name);
     if (number === undefined) this.#keyNumbers.set(name, (number = -1 - this.#keyNumbers.size));
@@ -138,7 +138,7 @@ export class Database {
   }
 
   /** Runs an action on every table, and returns what was sent. */
-  async act(env: ProgramEnv, node: NodeId, texts: readonly string[]): Promise<readonly string[]> {
+  async runAction(env: ProgramEnv, node: NodeId, texts: readonly string[]): Promise<readonly string[]> {
     for (let tries = 1; ; tries++) {
       const values = { isolation: this.settings.isolation, txn: `_${++this.#actions}` };
       const sent = forEachTable(texts, this.settings.tables, values);
@@ -163,13 +163,13 @@ export class Database {
         forms: { ...this.catalogue.forms, maintenance: [...others, next] },
       };
       try {
-        return await this.act(env, node, next.send.map(textOf));
+        return await this.runAction(env, node, next.send.map(textOf));
       } catch (error) {
         if (this.dialect.codeOf(error) === undefined) throw error;
       }
     }
     // The basic form works on every table and release.
-    return this.act(env, node, this.dialect.catalogue.forms.maintenance[0]!.send.map(textOf));
+    return this.runAction(env, node, this.dialect.catalogue.forms.maintenance[0]!.send.map(textOf));
   }
 }
 

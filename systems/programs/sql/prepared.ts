@@ -41,7 +41,7 @@ export class PreparedTransactions {
   }
 
   /** Returns `answer`, which `session` is waiting for after it sent a statement that names a transaction. */
-  async awaiting<T>(session: Server, answer: Promise<T>): Promise<T> {
+  async trackAnswer<T>(session: Server, answer: Promise<T>): Promise<T> {
     this.#unansweredSessions.add(session);
     try {
       const result = await answer;

@@ -14,7 +14,7 @@ import {
   type FormGroup,
 } from './catalogue.ts';
 import type { Connection, Dialect } from './dialect.ts';
-import { namesIn, PLAN_FORM, type Settings } from './settings.ts';
+import { parseStatementNames, PLAN_FORM, type Settings } from './settings.ts';
 
 /** Forms are tried with a key that no workload uses, in a transaction that is rolled back. */
 const TRIAL_VALUES = { key: 999_999_999, value: 1, low: 1, high: 2, table: 0 };
@@ -151,7 +151,7 @@ export class SetUp {
   }
 
   #omitForm({ name }: Form, error: unknown): void {
-    const isAsked = name === PLAN_FORM || namesIn(this.#settings.statements).includes(name);
+    const isAsked = name === PLAN_FORM || parseStatementNames(this.#settings.statements).includes(name);
     if (isAsked || !(error instanceof FormRejectedError)) throw error;
     this.#unsupportedForms.add(`${name}: ${error.message}`);
   }

@@ -62,7 +62,7 @@ export interface Settings {
 /** The name of every form that a plan defines. */
 export const PLAN_FORM = 'plan';
 
-export function namesIn(statements: string): readonly string[] {
+export function parseStatementNames(statements: string): readonly string[] {
   if (statements === 'basic' || statements === 'all') return [];
   return statements.split(/[\s,]+/).filter((name) => name !== '');
 }
@@ -98,7 +98,7 @@ export function selectForms(catalogue: Catalogue, settings: Settings): Catalogue
 
 function chosenForms({ forms }: Catalogue, group: FormGroup, settings: Settings): readonly Form[] {
   const { statements, subset, isolation, without = [] } = settings;
-  const names = namesIn(statements);
+  const names = parseStatementNames(statements);
   const named = forms[group].filter(({ name }) => names.includes(name));
   const isAll = statements === 'all' || (group === 'maintenance' && named.length === 0);
   const candidates = (isAll ? forms[group] : named).filter(

@@ -1,14 +1,14 @@
 /** Gives a program the SQL client: its operations, its schema and its maintenance actions. */
 import type { OptionSpec, OptionValues, RunShape } from '../../contract.ts';
 import type { Action, ProgramEnv, ProgramSystem } from '../../program.ts';
-import { clientOf } from '../kit/client.ts';
+import { createAdapterClient } from '../kit/client.ts';
 import { STORE_OBJECTS } from '../kit/store.ts';
 import { SqlAdapter } from './adapter.ts';
 import { textOf } from './catalogue.ts';
 import { Database } from './database.ts';
 import type { Dialect } from './dialect.ts';
 import { OPERATIONS } from './operations.ts';
-import { formNames, namesIn, type Settings } from './settings.ts';
+import { formNames, parseStatementNames, type Settings } from './settings.ts';
 
 const MAX_TABLES = 16;
 
@@ -48,7 +48,7 @@ export function withSqlClient(
   };
   const actionOf = (texts: readonly string[]): Action => ({
     about: texts.join('; '),
-    run: (env, node) => database().act(env, node, texts),
+    run: (env, node) => database().runAction(env, node, texts),
   });
   const maintenance = dialect.catalogue.forms.maintenance;
   return {
@@ -80,7 +80,10 @@ export function withSqlClient(
       },
     },
     createClient: (env, { options }) =>
-      clientOf(env, new SqlAdapter(env as ProgramEnv, current ?? new Database(dialect, settingsOf(options)))),
+      createAdapterClient(
+        env,
+        new SqlAdapter(env as ProgramEnv, current ?? new Database(dialect, settingsOf(options))),
+      ),
   };
 }
 
@@ -155,7 +158,9 @@ export function ineffectiveSqlOptions(
   { options, operations }: Pick<RunShape, 'options' | 'operations'>,
 ): { readonly [option: string]: string | false } {
   const noTransactions = !operations.includes('txn') && 'this workload has no transactions';
-  const unknown = namesIn(String(options['statements'])).find((name) => !formNames(catalogue).includes(name));
+  const unknown = parseStatementNames(String(options['statements'])).find(
+    (name) => !formNames(catalogue).includes(name),
+  );
   return {
     statements: unknown !== undefined && `there is no form named ${unknown}; see "faultline list statements"`,
     subset: options['statements'] === 'basic' && noTransactions,

@@ -46,7 +46,7 @@ function listenOnFreePort(server: Server): Promise<void> {
 }
 
 /** Returns an env in which n1 is at the first port, n2 at the second, and so on. */
-export function envOf(...ports: readonly number[]): ProgramEnv {
+export function envWithPorts(...ports: readonly number[]): ProgramEnv {
   const nodes = ports.map((_, index) => `n${index + 1}`);
   return {
     nodes,

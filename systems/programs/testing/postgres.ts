@@ -15,11 +15,11 @@ export const GREETING = Buffer.concat([encodeMessage('R', Buffer.alloc(4)), READ
 export const ROW_CHANGED_REPLY = Buffer.concat([encodeMessage('C', 'INSERT 0 1\0'), READY_FOR_QUERY]);
 
 export function pgError(severity: string, state: string): Buffer {
-  return Buffer.concat([pgErrorAlone(severity, state), READY_FOR_QUERY]);
+  return Buffer.concat([pgFatalError(severity, state), READY_FOR_QUERY]);
 }
 
 /** An error after which the server accepts no further statement. */
-export function pgErrorAlone(severity: string, state: string): Buffer {
+export function pgFatalError(severity: string, state: string): Buffer {
   return encodeMessage('E', `S${severity}\0C${state}\0Mit went wrong\0\0`);
 }
 

@@ -29,16 +29,16 @@ export interface FuzzOptions {
   /** Fixed values that override the random choices. */
   readonly nodes?: number;
   readonly options?: OptionValues;
-  readonly troubles?: Partial<FaultWeights>;
+  readonly faultWeights?: Partial<FaultWeights>;
   /** Relative weight of each operation. */
   readonly mix?: { readonly [f: string]: number };
   readonly clients?: number;
   /** Isolates each new leader within this many ms and reconnects its predecessor (the paper's Figure 8). */
-  readonly hunt?: number;
+  readonly isolateLeaderWithinMs?: number;
   /** Range in ms within which each node's clock offset varies, and so the most it can lose. Off by default. */
   readonly clockError?: number;
   /** Maximum time between faults in ms. The minimum is a tenth of this. */
-  readonly pace?: number;
+  readonly maxFaultIntervalMs?: number;
 }
 
 export const NO_FAULTS: FaultWeights = {
@@ -84,11 +84,11 @@ class RaftFuzz extends Fuzz {
         seed: options.seed,
         clients: options.clients ?? 4,
         mix: options.mix ?? OPERATION_WEIGHTS,
-        troubles: { ...ALL_FAULTS, ...options.troubles },
-        firstTrouble: 400,
-        pace: options.pace ?? 300,
-        thinking: 60,
-        down: 300,
+        faultWeights: { ...ALL_FAULTS, ...options.faultWeights },
+        firstFaultDelayMs: 400,
+        maxFaultIntervalMs: options.maxFaultIntervalMs ?? 300,
+        maxThinkTimeMs: 60,
+        maxDowntimeMs: 300,
         recovery: 1500,
       },
       (draws, hooks) =>
@@ -125,7 +125,7 @@ class RaftFuzz extends Fuzz {
     this.#options = options;
     // Add jitter: most latencies are near the minimum, but vote requests only cross if all messages are slow.
     const { network } = this.cluster;
-    network.shape(network.links, { delay: 0, jitter: this.draws.pick([0, 2, 20]) });
+    network.shape(network.links, { delay: 0, jitter: this.random.pick([0, 2, 20]) });
   }
 
   protected override onStarted(): void {
@@ -156,9 +156,9 @@ class RaftFuzz extends Fuzz {
         this.#voterToCrash = true;
         return true;
       case 'changeMembers': {
-        const action = this.draws.pick(['add-member', 'remove-member']);
+        const action = this.random.pick(['add-member', 'remove-member']);
         const env = this.cluster.clientEnv(0);
-        actions[action]!.run(env, this.draws.pick(this.cluster.nodes), (ended) =>
+        actions[action]!.run(env, this.random.pick(this.cluster.nodes), (ended) =>
           this.logLine(`${action}: ${JSON.stringify(ended)}`),
         );
         return true;
@@ -169,12 +169,12 @@ class RaftFuzz extends Fuzz {
   }
 
   protected override onMark(node: NodeId, mark: string): void {
-    const { hunt } = this.#options;
+    const { isolateLeaderWithinMs } = this.#options;
     if (mark === 'voted' && this.#voterToCrash) {
       this.#voterToCrash = false;
       this.schedule(0, () => this.crash(node, 1));
-    } else if (mark === 'leader' && hunt !== undefined && !this.stopped) {
-      this.schedule(this.draws.next() * hunt, () => {
+    } else if (mark === 'leader' && isolateLeaderWithinMs !== undefined && !this.stopped) {
+      this.schedule(this.random.next() * isolateLeaderWithinMs, () => {
         if (this.stopped) return;
         this.cluster.healAll();
         this.cutOff([node]);
@@ -192,7 +192,7 @@ class RaftFuzz extends Fuzz {
     let live = true;
     for (let round = 0; round < this.cluster.nodes.length; round++) {
       live &&= this.finalRound();
-      const leader = this.inRole('leader');
+      const leader = this.nodeWithRole('leader');
       this.pause(leader);
       this.advance(700);
       this.finalRound();

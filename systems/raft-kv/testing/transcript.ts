@@ -83,12 +83,12 @@ export class Transcript extends TranscriptPlayer {
         const at = cluster.held.findIndex(({ link: { from, to } }) => `${from}>${to}` === link);
         const [arriving] = at < 0 ? [] : cluster.held.splice(at, 1);
         if (arriving === undefined) throw new Error(`nothing is held from ${link}`);
-        cluster.letIn(arriving);
+        cluster.admit(arriving);
         return this.#runUntilIdle();
       }
       case 'release':
         cluster.isHoldingMessages = false;
-        for (const arriving of cluster.held.splice(0)) cluster.letIn(arriving);
+        for (const arriving of cluster.held.splice(0)) cluster.admit(arriving);
         return this.#runUntilIdle();
     }
   }
@@ -137,7 +137,7 @@ export class Transcript extends TranscriptPlayer {
   }
 
   protected override describeMessage(json: Carried): string {
-    const message = parseMessage(json as Json, raftEntries.is);
+    const message = parseMessage(json as Json, raftEntries.isEntry);
     return message === undefined ? JSON.stringify(json) : describeMessage(message);
   }
 

@@ -12,25 +12,25 @@ import type { ParsedHistory, ElementSpan } from './parse-history.ts';
 import { Tournament } from './tournament.ts';
 
 export interface Deadline {
-  readonly stay: ElementSpan;
+  readonly element: ElementSpan;
   /** The deadline, or Infinity if the element may stay on the stack. */
-  readonly by: number;
+  readonly time: number;
 }
 
 /** Returns the deadlines, earliest first. Among equal deadlines, the element inserted last comes first. */
-export function deadlines({ stays, empties }: ParsedHistory, budget: Budget): Deadline[] {
-  const removed = stays.filter(({ remove }) => remove).map(lifetime);
+export function deadlines({ elementSpans, emptyObservations }: ParsedHistory, budget: Budget): Deadline[] {
+  const removed = elementSpans.filter(({ remove }) => remove).map(lifetime);
   const byEnd = [...removed].sort((a, b) => a.removeFrom - b.removeFrom);
   const ends = Float64Array.from(byEnd, ({ removeFrom }) => removeFrom);
   const position = new Map(byEnd.map((one, i) => [one, i]));
   const below = new Tournament(byEnd.length);
   const byStart = [...removed].sort((a, b) => a.insertBy - b.insertBy);
-  const glimpses = [...empties].sort((a, b) => a.call - b.call);
+  const glimpses = [...emptyObservations].sort((a, b) => a.call - b.call);
   const calls = Float64Array.from(glimpses, ({ call }) => call);
   const earliest = new Float64Array(glimpses.length + 1).fill(Infinity);
   for (let i = glimpses.length - 1; i >= 0; i--)
     earliest[i] = Math.min(earliest[i + 1]!, glimpses[i]!.return);
-  const left = stays.filter(({ remove }) => !remove).sort((a, b) => a.insert.call - b.insert.call);
+  const left = elementSpans.filter(({ remove }) => !remove).sort((a, b) => a.insert.call - b.insert.call);
   let under = 0;
   const found = left.map((stay) => {
     budget.tick();
@@ -41,7 +41,7 @@ export function deadlines({ stays, empties }: ParsedHistory, budget: Budget): De
     }
     const first = below.best(countUpTo(ends, end), byEnd.length);
     const out = first < 0 ? Infinity : -below.get(first);
-    return { stay, by: Math.min(out, earliest[countUpTo(calls, end)]!) };
+    return { element: stay, time: Math.min(out, earliest[countUpTo(calls, end)]!) };
   });
-  return found.reverse().sort((a, b) => (a.by === b.by ? 0 : a.by - b.by));
+  return found.reverse().sort((a, b) => (a.time === b.time ? 0 : a.time - b.time));
 }

@@ -22,9 +22,9 @@ import {
 } from '../testing/simulate-collection.ts';
 import { verifyWitness } from '../verify.ts';
 import { distinct } from './distinct.ts';
-import { draws } from '../testing/draws.ts';
+import { caseCount } from '../testing/draws.ts';
 
-const RUNS = Number(process.env['RUNS'] ?? draws(50_000, 1666));
+const RUNS = Number(process.env['RUNS'] ?? caseCount(50_000, 1666));
 const SEED = Number(process.env['SEED'] ?? 1);
 const LONG_TIMEOUT = { timeout: 600_000 };
 

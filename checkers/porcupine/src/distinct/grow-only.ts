@@ -10,7 +10,7 @@
 import type { AlgorithmResult } from '../algorithm.ts';
 import type { Budget } from '../budget.ts';
 import type { Collection, ElementKey, Operation } from '../model.ts';
-import { inLayers, type SetRead, type SetStep } from './layers.ts';
+import { assignLayers, type SetRead, type SetStep } from './layers.ts';
 import type { Span } from './parse-history.ts';
 import type { LinearizationPoint } from './sequence.ts';
 
@@ -71,17 +71,21 @@ function decideGrowOnly(
 ): AlgorithmResult {
   const inserts = new Map([...stories].map(([element, story]) => [element, insertionStep(story)]));
   const seen = new Map([...stories.values()].map((story) => [story.insert.id, story]));
-  const layered = inLayers(inserts, reads, budget);
+  const layered = assignLayers(inserts, reads, budget);
   if (layered.kind !== 'layers') return layered;
   const placed: LinearizationPoint[] = [];
   const found: LinearizationPoint[] = [];
   let latest = { step: stepOf({ id: -1, call: -Infinity, return: Infinity }), layer: 0 };
   for (const next of layered.steps) {
-    if (next.step.from >= latest.step.from) latest = next;
-    const at = latest.step.from;
-    if (next.step.by < at) {
+    if (next.step.earliest >= latest.step.earliest) latest = next;
+    const at = latest.step.earliest;
+    if (next.step.latest < at) {
       const between = layered.readBetween(latest.layer, next.layer);
-      const suspects = [...latest.step.because, ...next.step.because, ...(between ? [between.id] : [])];
+      const suspects = [
+        ...latest.step.evidenceIds,
+        ...next.step.evidenceIds,
+        ...(between ? [between.id] : []),
+      ];
       return { kind: 'invalid', suspects: [...new Set(suspects)] };
     }
     placed.push({ id: next.step.id, at });
@@ -94,7 +98,7 @@ function decideGrowOnly(
 }
 
 function stepOf({ id, call, return: returned }: Span): SetStep {
-  return { id, from: call, by: returned, because: [id] };
+  return { id, earliest: call, latest: returned, evidenceIds: [id] };
 }
 
 function insertionStep({ insert, found, missed }: ElementOperations): SetStep {
@@ -110,7 +114,7 @@ function insertionStep({ insert, found, missed }: ElementOperations): SetStep {
     by = first.return;
     because.add(first.id);
   }
-  return { id: insert.id, from, by, because: [...because] };
+  return { id: insert.id, earliest: from, latest: by, evidenceIds: [...because] };
 }
 
 function undecided(why: string): AlgorithmResult {

@@ -4,14 +4,14 @@ import type { Budget } from '../budget.ts';
 import type { ElementKey } from '../model.ts';
 
 /**
- * An operation on the set. The operation must take effect between `from` and `by`; `because` lists the ids of the
- * operations that set those bounds.
+ * An operation on the set. The operation must take effect between `earliest` and `latest`; `evidenceIds` lists the ids
+ * of the operations that set those bounds.
  */
 export interface SetStep {
   readonly id: number;
-  readonly from: number;
-  readonly by: number;
-  readonly because: readonly number[];
+  readonly earliest: number;
+  readonly latest: number;
+  readonly evidenceIds: readonly number[];
 }
 
 export interface SetRead {
@@ -34,7 +34,7 @@ export interface Layers {
 }
 
 /** Assigns each insertion to the layer of the smallest read that saw it, or to the last layer if no read did. */
-export function inLayers(
+export function assignLayers(
   inserts: ReadonlyMap<ElementKey, SetStep>,
   reads: readonly SetRead[],
   budget: Budget,
@@ -70,8 +70,8 @@ export function inLayers(
   }
   let number = 0;
   for (const step of inserts.values())
-    if (layerOf[number++] === 0 && step.by < Infinity) steps.push({ step, layer: layer + 2 });
-  steps.sort((a, b) => a.layer - b.layer || a.step.from - b.step.from);
+    if (layerOf[number++] === 0 && step.latest < Infinity) steps.push({ step, layer: layer + 2 });
+  steps.sort((a, b) => a.layer - b.layer || a.step.earliest - b.step.earliest);
   const readBetween = (earlier: number, later: number): SetStep | undefined => {
     if (earlier % 2 !== 0 || later % 2 !== 0) return undefined;
     return steps.find((other) => other.layer === later - 1 && other.layer > earlier)?.step;

@@ -30,7 +30,7 @@ export class OccupiedIntervals {
   }
 
   /** Returns the first time at or after `time` at which the collection may be empty, or Infinity if there is none. */
-  freeFrom(time: number): number {
+  nextFreeTime(time: number): number {
     const before = countBelow(this.#starts, time) - 1;
     return before < 0 ? time : Math.max(time, this.#intervalEnds[before]!);
   }
@@ -40,7 +40,7 @@ export class OccupiedIntervals {
  * Returns a short chain of overlapping lifetimes that proves the collection non-empty from `time` to `end`, or for as
  * long as it is certainly non-empty.
  */
-export function coverOf(lifetimes: readonly Lifetime[], time: number, end: number): Lifetime[] {
+export function findCoveringChain(lifetimes: readonly Lifetime[], time: number, end: number): Lifetime[] {
   const byStart = [...lifetimes].sort((a, b) => a.insertBy - b.insertBy);
   const cover: Lifetime[] = [];
   let longest: Lifetime | undefined;

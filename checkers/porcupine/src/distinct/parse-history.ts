@@ -25,13 +25,13 @@ export interface ElementSpan {
 export interface ParsedHistory {
   readonly kind: 'reading';
   /** The elements that were certainly inserted. */
-  readonly stays: readonly ElementSpan[];
+  readonly elementSpans: readonly ElementSpan[];
   /** Removals of unknown outcome. */
-  readonly takes: readonly Span[];
+  readonly unknownRemovals: readonly Span[];
   /** Operations that saw the collection empty. */
-  readonly empties: readonly Span[];
+  readonly emptyObservations: readonly Span[];
   /** Completed no-ops, which only need a place in the linearization. */
-  readonly others: readonly Span[];
+  readonly noOps: readonly Span[];
 }
 
 export type ParseFailure =
@@ -91,7 +91,13 @@ export function parseHistory<I, O>(
     if (remove || insert.return !== Infinity) stays.push({ insert, remove });
   }
   for (const remove of removes.values()) return invalidResult([remove]);
-  return { kind: 'reading', stays, takes, empties, others };
+  return {
+    kind: 'reading',
+    elementSpans: stays,
+    unknownRemovals: takes,
+    emptyObservations: empties,
+    noOps: others,
+  };
 }
 
 function undecidedResult(why: string): ParseFailure {

@@ -20,18 +20,22 @@ import type { AlgorithmResult } from '../algorithm.ts';
 import type { Budget } from '../budget.ts';
 import { findFifoOrder } from './fifo.ts';
 import { assignLifetimes, type Lifetime } from './lifetime.ts';
-import { coverOf, OccupiedIntervals } from './occupied.ts';
+import { findCoveringChain, OccupiedIntervals } from './occupied.ts';
 import type { ParsedHistory, Span } from './parse-history.ts';
 import { sequence, type EmptyObservation } from './sequence.ts';
 
 export function queue(reading: ParsedHistory, budget: Budget): AlgorithmResult {
-  const passed = findFifoOrder(assignLifetimes(reading.stays, reading.takes), budget);
+  const passed = findFifoOrder(assignLifetimes(reading.elementSpans, reading.unknownRemovals), budget);
   if (passed.kind === 'order') return placeEmptyObservations(passed.order, reading, true);
   return invalidResult(reading, [passed.first, passed.second]);
 }
 
 export function decideBag(reading: ParsedHistory): AlgorithmResult {
-  return placeEmptyObservations(assignLifetimes(reading.stays, reading.takes), reading, false);
+  return placeEmptyObservations(
+    assignLifetimes(reading.elementSpans, reading.unknownRemovals),
+    reading,
+    false,
+  );
 }
 
 function placeEmptyObservations(
@@ -41,12 +45,13 @@ function placeEmptyObservations(
 ): AlgorithmResult {
   const occupied = new OccupiedIntervals(order);
   const glimpses: EmptyObservation[] = [];
-  for (const empty of reading.empties) {
-    const at = occupied.freeFrom(empty.call);
-    if (at > empty.return) return invalidResult(reading, coverOf(order, empty.call, empty.return), empty);
+  for (const empty of reading.emptyObservations) {
+    const at = occupied.nextFreeTime(empty.call);
+    if (at > empty.return)
+      return invalidResult(reading, findCoveringChain(order, empty.call, empty.return), empty);
     glimpses.push({ empty, at });
   }
-  return { kind: 'valid', witness: sequence(order, glimpses, reading.others, isQueue) };
+  return { kind: 'valid', witness: sequence(order, glimpses, reading.noOps, isQueue) };
 }
 
 /**
@@ -55,12 +60,12 @@ function placeEmptyObservations(
  * insertions and removals are included too.
  */
 function invalidResult(
-  { stays, takes }: ParsedHistory,
+  { elementSpans, unknownRemovals }: ParsedHistory,
   lifetimes: readonly Lifetime[],
   ...seen: Span[]
 ): AlgorithmResult {
   const suspects = new Set<number>(seen.map(({ id }) => id));
-  const left = new Set(stays.filter(({ remove }) => !remove).map(({ insert }) => insert));
+  const left = new Set(elementSpans.filter(({ remove }) => !remove).map(({ insert }) => insert));
   let last = -Infinity;
   let end = seen.reduce((latest, span) => Math.max(latest, span.return), -Infinity);
   for (const { insert, remove, insertBy, removeBy } of lifetimes) {
@@ -71,7 +76,7 @@ function invalidResult(
       end = Math.max(end, removeBy);
     }
   }
-  const called = takes.filter(({ call }) => call <= end);
+  const called = unknownRemovals.filter(({ call }) => call <= end);
   if (last === -Infinity || called.length === 0) return { kind: 'invalid', suspects: [...suspects] };
   for (const insert of left) if (insert.return <= last) suspects.add(insert.id);
   for (const { id } of called) suspects.add(id);

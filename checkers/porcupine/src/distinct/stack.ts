@@ -13,7 +13,7 @@ import type { Budget } from '../budget.ts';
 import { deadlines, type Deadline } from './deadlines.ts';
 import { lifetime, type Lifetime } from './lifetime.ts';
 import { nestLifetimes, type StackEvent } from './nesting.ts';
-import { coverOf, OccupiedIntervals } from './occupied.ts';
+import { findCoveringChain, OccupiedIntervals } from './occupied.ts';
 import type { ParsedHistory, Span, ElementSpan } from './parse-history.ts';
 import { mergeByCallTime, type EmptyObservation, type LinearizationPoint } from './sequence.ts';
 
@@ -21,12 +21,12 @@ import { mergeByCallTime, type EmptyObservation, type LinearizationPoint } from 
 const MAX_GUESSES = 20;
 
 export function stack(reading: ParsedHistory, budget: Budget): AlgorithmResult {
-  const { stays, takes } = reading;
-  const answer = orderAsStack(stays, reading, budget);
-  if (answer.kind === 'valid' || takes.length === 0) return answer;
-  const called = [...takes].sort((a, b) => a.call - b.call);
+  const { elementSpans, unknownRemovals } = reading;
+  const answer = orderAsStack(elementSpans, reading, budget);
+  if (answer.kind === 'valid' || unknownRemovals.length === 0) return answer;
+  const called = [...unknownRemovals].sort((a, b) => a.call - b.call);
   const everyOne = orderAsStack(
-    stays.map((stay) => ({ ...stay, remove: stay.remove ?? called[0] })),
+    elementSpans.map((stay) => ({ ...stay, remove: stay.remove ?? called[0] })),
     reading,
     budget,
   );
@@ -41,12 +41,12 @@ export function stack(reading: ParsedHistory, budget: Budget): AlgorithmResult {
 function assignUnknownPops(reading: ParsedHistory, called: readonly Span[], budget: Budget): AlgorithmResult {
   let left = deadlines(reading, budget);
   // Pair the earliest deadline with the earliest call. If this pairing misses a deadline, every pairing does.
-  const isLate = ({ by }: Deadline, i: number): boolean => by < (called[i]?.call ?? Infinity);
+  const isLate = ({ time }: Deadline, i: number): boolean => time < (called[i]?.call ?? Infinity);
   if (left.some(isLate)) return { kind: 'invalid' };
   for (let attempt = 0; attempt < MAX_GUESSES && !left.some(isLate); attempt++) {
-    const taken = new Map(left.map(({ stay }, i) => [stay, called[i]]));
+    const taken = new Map(left.map(({ element }, i) => [element, called[i]]));
     const answer = orderAsStack(
-      reading.stays.map((stay) => ({ ...stay, remove: stay.remove ?? taken.get(stay) })),
+      reading.elementSpans.map((stay) => ({ ...stay, remove: stay.remove ?? taken.get(stay) })),
       reading,
       budget,
     );
@@ -66,25 +66,30 @@ function tightenDeadlines(
   suspects: ReadonlySet<number>,
 ): Deadline[] {
   let end = -Infinity;
-  for (const { remove } of reading.stays)
+  for (const { remove } of reading.elementSpans)
     if (remove && suspects.has(remove.id)) end = Math.max(end, remove.return);
-  for (const empty of reading.empties) if (suspects.has(empty.id)) end = Math.max(end, empty.return);
+  for (const empty of reading.emptyObservations)
+    if (suspects.has(empty.id)) end = Math.max(end, empty.return);
   return left
-    .map(({ stay, by }) => ({ stay, by: suspects.has(stay.insert.id) ? Math.min(by, end) : by }))
-    .sort((a, b) => (a.by === b.by ? 0 : a.by - b.by));
+    .map(({ element, time }) => ({
+      element,
+      time: suspects.has(element.insert.id) ? Math.min(time, end) : time,
+    }))
+    .sort((a, b) => (a.time === b.time ? 0 : a.time - b.time));
 }
 
 function orderAsStack(
   stays: readonly ElementSpan[],
-  { empties, others }: ParsedHistory,
+  { emptyObservations, noOps }: ParsedHistory,
   budget: Budget,
 ): AlgorithmResult {
   const lifetimes = stays.map(lifetime);
   const occupied = new OccupiedIntervals(lifetimes);
   const glimpses: EmptyObservation[] = [];
-  for (const empty of empties) {
-    const at = occupied.freeFrom(empty.call);
-    if (at > empty.return) return invalidResult(coverOf(lifetimes, empty.call, empty.return), empty);
+  for (const empty of emptyObservations) {
+    const at = occupied.nextFreeTime(empty.call);
+    if (at > empty.return)
+      return invalidResult(findCoveringChain(lifetimes, empty.call, empty.return), empty);
     glimpses.push({ empty, at });
   }
   const nesting = nestLifetimes(lifetimes.filter(isCertain), budget);
@@ -92,7 +97,7 @@ function orderAsStack(
   const passing = lifetimes.filter((one) => !isCertain(one)).flatMap(immediatePushAndPop);
   return {
     kind: 'valid',
-    witness: mergeByCallTime(mergeEmptyObservations(nesting.moves, glimpses), [...others, ...passing]),
+    witness: mergeByCallTime(mergeEmptyObservations(nesting.moves, glimpses), [...noOps, ...passing]),
   };
 }
 
@@ -105,7 +110,7 @@ function coveringLifetimes(stretch: readonly Lifetime[]): Lifetime[] {
   const first = stretch
     .filter(({ insertBy }) => insertBy === begins)
     .reduce((a, b) => (b.removeFrom > a.removeFrom ? b : a));
-  return [first, ...coverOf(stretch, first.removeFrom, Infinity)];
+  return [first, ...findCoveringChain(stretch, first.removeFrom, Infinity)];
 }
 
 function isCertain({ insertBy, removeFrom }: Lifetime): boolean {

@@ -17,9 +17,9 @@ import { simulate, type KvOperation, type SimulationSettings } from '../testing/
 import { timeline } from '../testing/timeline.ts';
 import { verifyWitness } from '../verify.ts';
 import { general } from './general.ts';
-import { draws } from '../testing/draws.ts';
+import { caseCount } from '../testing/draws.ts';
 
-const RUNS = draws(60_000);
+const RUNS = caseCount(60_000);
 
 /** Asserts that the verdict, witness and reported progress agree with brute force. */
 function expectBruteForceAgrees<S, I, O>(
@@ -80,7 +80,7 @@ describe('agrees with the just-in-time search', () => {
     { tags: ['deep'] },
     () => {
       const verdicts = { valid: 0, invalid: 0, unknown: 0 };
-      for (let seed = 0; seed < draws(2000); seed++) {
+      for (let seed = 0; seed < caseCount(2000); seed++) {
         const valid = simulate(settings(seed));
         for (const history of [valid, withChangedResult(valid, new Random(seed))]) {
           const ours = checkOperations(kv(), history, { algorithm: 'general', timeout: 300_000 });
@@ -92,7 +92,7 @@ describe('agrees with the just-in-time search', () => {
         }
       }
       expect(verdicts.unknown).toBe(0);
-      expect(verdicts.invalid).toBeGreaterThan(draws(500));
+      expect(verdicts.invalid).toBeGreaterThan(caseCount(500));
     },
   );
 });

@@ -48,7 +48,7 @@ class General<S, I, O> implements Algorithm {
     const hold = (): void => {
       this.#budget.checkMemory(this.#searches.reduce((sum, { bytes }) => sum + bytes, steps.bytes));
     };
-    const ways: readonly UnknownOrder[] = layout.lost.length > 0 ? ['early', 'late'] : ['late'];
+    const ways: readonly UnknownOrder[] = layout.unknownOperations.length > 0 ? ['early', 'late'] : ['late'];
     this.#searches = ways.map((unknowns) => new Search(layout, unknowns, steps, this.#budget, hold));
     for (let turn = BASE_STEPS + STEPS_PER_OPERATION * layout.count; ; turn *= BUDGET_GROWTH) {
       for (const search of this.#searches) {

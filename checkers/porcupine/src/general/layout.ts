@@ -5,17 +5,17 @@
  * Operations with equal inputs and outputs share a *class*.
  *
  * A search that has linearized everything up to some return may next linearize any operation called before the first
- * remaining return. `called` identifies those operations.
+ * remaining return. `callCounts` identifies those operations.
  */
 import type { Budget } from '../budget.ts';
 import type { Operation } from '../model.ts';
 import type { Steps } from './steps.ts';
 
 /**
- * Maximum number of substitutes (`rivals`) recorded per operation. Omitting one causes repeated work, never a wrong
+ * Maximum number of substitutes recorded per operation. Omitting one causes repeated work, never a wrong
  * verdict.
  */
-const MAX_RIVALS = 8;
+const MAX_SUBSTITUTES = 8;
 
 export interface Layout {
   readonly count: number;
@@ -28,12 +28,12 @@ export interface Layout {
    * For each operation, its substitutes: concurrent operations of the same class that return earlier. The search tries
    * only the earliest.
    */
-  readonly rivals: readonly (readonly number[])[];
+  readonly substitutes: readonly (readonly number[])[];
   /** The completed operations in return order and, for each return, the number of those called before it. */
   readonly returns: Int32Array;
-  readonly called: Int32Array;
+  readonly callCounts: Int32Array;
   /** Operations of unknown outcome, in call order. */
-  readonly lost: readonly UnknownOperation[];
+  readonly unknownOperations: readonly UnknownOperation[];
   /** Operations of unknown outcome grouped by class, in order of each group's first call. */
   readonly groups: readonly UnknownGroup[];
 }
@@ -42,13 +42,13 @@ export interface Layout {
 export interface UnknownOperation {
   readonly id: number;
   /** Index in `returns` of the first return at or after this operation's call. */
-  readonly since: number;
+  readonly firstReturnIndex: number;
 }
 
 /** Operations of unknown outcome of one class. They are interchangeable, so the earliest is used first. */
 export interface UnknownGroup {
-  readonly of: number;
-  /** Indices into `lost`. */
+  readonly classNumber: number;
+  /** Indices into `unknownOperations`. */
   readonly members: readonly number[];
 }
 
@@ -83,7 +83,7 @@ export function layOut<S, I, O>(
   });
   const ids = known.map(({ id }) => id);
   const unknown = unknownOperationsOf(byCall, known, returns, steps, budget);
-  return { count, ids, classOf, slotOf, slots, rivals, returns, called, ...unknown };
+  return { count, ids, classOf, slotOf, slots, substitutes: rivals, returns, callCounts: called, ...unknown };
 }
 
 /** The pending operations of known outcome, grouped by class (equal input and output). */
@@ -109,7 +109,7 @@ class PendingOperations {
     for (const other of others) {
       const [first, second] =
         this.#knownOperations[other]!.return <= end ? [other, operation] : [operation, other];
-      if (rivals[second]!.length < MAX_RIVALS) rivals[second]!.push(first);
+      if (rivals[second]!.length < MAX_SUBSTITUTES) rivals[second]!.push(first);
     }
     others.push(operation);
   }
@@ -126,9 +126,9 @@ function unknownOperationsOf<S, I, O>(
   returns: Int32Array,
   steps: Steps<S, I, O>,
   budget: Budget,
-): Pick<Layout, 'lost' | 'groups'> {
+): Pick<Layout, 'unknownOperations' | 'groups'> {
   const lost: UnknownOperation[] = [];
-  const groups = new Map<number, { of: number; members: number[] }>();
+  const groups = new Map<number, { classNumber: number; members: number[] }>();
   let since = 0;
   for (const operation of byCall) {
     if (operation.return !== Infinity) continue;
@@ -137,9 +137,9 @@ function unknownOperationsOf<S, I, O>(
     // An operation that was called after the last return cannot affect any result.
     if (since === returns.length) break;
     const of = steps.classOf(operation);
-    const group = groups.get(of) ?? { of, members: [] };
+    const group = groups.get(of) ?? { classNumber: of, members: [] };
     groups.set(of, group);
-    group.members.push(lost.push({ id: operation.id, since }) - 1);
+    group.members.push(lost.push({ id: operation.id, firstReturnIndex: since }) - 1);
   }
-  return { lost, groups: [...groups.values()] };
+  return { unknownOperations: lost, groups: [...groups.values()] };
 }

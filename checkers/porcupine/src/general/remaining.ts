@@ -46,9 +46,9 @@ export class RemainingOperations {
   }
 
   /** Returns whether a remaining, already called operation that returns earlier can substitute for `operation`. */
-  hasRival(operation: number): boolean {
-    for (const rival of this.#layout.rivals[operation]!)
-      if (this.#isDone[rival] === 0 && rival < this.#layout.called[this.firstReturnIndex]!) return true;
+  hasSubstitute(operation: number): boolean {
+    for (const rival of this.#layout.substitutes[operation]!)
+      if (this.#isDone[rival] === 0 && rival < this.#layout.callCounts[this.firstReturnIndex]!) return true;
     return false;
   }
 

@@ -96,11 +96,14 @@ export class Search<S, I, O> {
     this.#budget = budget;
     this.#reportMemory = hold;
     this.#remaining = new RemainingOperations(layout);
-    this.#sets = new Sets(layout.lost.length);
+    this.#sets = new Sets(layout.unknownOperations.length);
     this.#memo = new Memo(this.#remaining.done.length, this.#sets);
     this.#state = steps.initial;
     this.#usedPerGroup = new Int32Array(layout.groups.length);
-    this.#nextAvailableAt = Int32Array.from(layout.groups, ({ members }) => layout.lost[members[0]!]!.since);
+    this.#nextAvailableAt = Int32Array.from(
+      layout.groups,
+      ({ members }) => layout.unknownOperations[members[0]!]!.firstReturnIndex,
+    );
     this.#triesPerGroup = new Float64Array(layout.groups.length);
     this.#candidates = new Int32Array(layout.slots);
     this.#ranks = new Int32Array(layout.slots);
@@ -121,9 +124,11 @@ export class Search<S, I, O> {
 
   /** Maps the id of each group's first operation to the number of times a member of the group was linearized. */
   get tries(): ReadonlyMap<number, number> {
-    const { groups, lost } = this.#layout;
+    const { groups, unknownOperations } = this.#layout;
     const tried = [...groups.keys()].filter((i) => this.#triesPerGroup[i]! > 0);
-    return new Map(tried.map((i) => [lost[groups[i]!.members[0]!]!.id, this.#triesPerGroup[i]!]));
+    return new Map(
+      tried.map((i) => [unknownOperations[groups[i]!.members[0]!]!.id, this.#triesPerGroup[i]!]),
+    );
   }
 
   /** Approximate memory use, excluding `steps`. */
@@ -147,16 +152,16 @@ export class Search<S, I, O> {
 
   /** Pushes the completed operations that may come next onto the stack of choices, with the best on top. */
   #pushChoices(): void {
-    const { called, returns, classOf } = this.#layout;
+    const { callCounts, returns, classOf } = this.#layout;
     const due = returns[this.#remaining.firstReturnIndex]!;
-    const end = called[this.#remaining.firstReturnIndex]!;
+    const end = callCounts[this.#remaining.firstReturnIndex]!;
     let found = 0;
     this.#nextGroup = 0;
     for (let at = this.#remaining.first; at < end; at = this.#remaining.after(at)) {
       this.#budget.tick();
       const of = classOf[at]!;
       const result = this.#steps.result(this.#state, of);
-      if (result === NO_STATE || this.#remaining.hasRival(at) || this.#isLastStepRedundant(of, result))
+      if (result === NO_STATE || this.#remaining.hasSubstitute(at) || this.#isLastStepRedundant(of, result))
         continue;
       this.#candidates[found] = at;
       this.#ranks[found++] = this.#rankOf(at, result, due);
@@ -202,9 +207,10 @@ export class Search<S, I, O> {
         continue;
       }
       this.#budget.tick();
-      const { of, members } = groups[this.#nextGroup]!;
-      const result = this.#steps.result(this.#state, of);
-      if (result === NO_STATE || result === this.#state || this.#isLastStepRedundant(of, result)) continue;
+      const { classNumber, members } = groups[this.#nextGroup]!;
+      const result = this.#steps.result(this.#state, classNumber);
+      if (result === NO_STATE || result === this.#state || this.#isLastStepRedundant(classNumber, result))
+        continue;
       const operation = members[this.#usedPerGroup[this.#nextGroup]!]!;
       this.#pushFrame(~operation);
       this.#triesPerGroup[this.#nextGroup]!++;
@@ -218,10 +224,11 @@ export class Search<S, I, O> {
 
   /** Adjusts the number of linearized members of the current group by `more`. */
   #adjustGroupUse(more: 1 | -1): void {
-    const { groups, lost } = this.#layout;
+    const { groups, unknownOperations } = this.#layout;
     const used = (this.#usedPerGroup[this.#nextGroup]! += more);
     const next = groups[this.#nextGroup]!.members[used];
-    this.#nextAvailableAt[this.#nextGroup] = next === undefined ? NONE_LEFT : lost[next]!.since;
+    this.#nextAvailableAt[this.#nextGroup] =
+      next === undefined ? NONE_LEFT : unknownOperations[next]!.firstReturnIndex;
   }
 
   #growPending(by: number): void {
@@ -306,7 +313,7 @@ export class Search<S, I, O> {
   }
 
   #idsOf(choices: readonly number[]): number[] {
-    const { ids, lost } = this.#layout;
-    return choices.map((choice) => (choice >= 0 ? ids[choice]! : lost[~choice]!.id));
+    const { ids, unknownOperations } = this.#layout;
+    return choices.map((choice) => (choice >= 0 ? ids[choice]! : unknownOperations[~choice]!.id));
   }
 }

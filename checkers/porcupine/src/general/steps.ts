@@ -44,8 +44,8 @@ export class Steps<S, I, O> {
   }
 
   classOf(operation: Operation<I, O>): number {
-    const input = this.#keys.of(operation.input);
-    const output = this.#keys.of(operation.output);
+    const input = this.#keys.intern(operation.input);
+    const output = this.#keys.intern(operation.output);
     const known = this.#classByInputOutput.get(input, output);
     if (known !== NO_ENTRY) return known;
     const of = this.#sampleOperations.push(operation) - 1;

@@ -6,9 +6,9 @@
  * shortest linearization may need are tried:
  *
  * - An operation that is legal in every state is not tried if its effect would be overwritten unobserved. It can be
- *   placed just before the overwriting write instead (`Position.either`), or omitted if its outcome is unknown. So the
- *   operations from one write to the next must include a pending operation that becomes legal, a compare-and-set (cas),
- *   or the returning operation if that depends on the state. Other choices are pruned (`#isUsefulState`).
+ *   placed just before the overwriting write instead (`Position.maybeDone`), or omitted if its outcome is unknown. So
+ *   the operations from one write to the next must include a pending operation that becomes legal, a compare-and-set
+ *   (cas), or the returning operation if that depends on the state. Other choices are pruned (`#isUsefulState`).
  *
  *       w?(1) w?(2) … w?(99) of unknown outcome; r → 7 returns     only w?(7) is tried
  *
@@ -77,7 +77,7 @@ export class Branches {
     this.#problem = problem;
     this.#updates = classes.kind.includes(UPDATE);
     this.#lookahead = new Lookahead(position);
-    this.#targetedInRound = new Int32Array(this.#updates || problem.opaque ? 0 : states.size);
+    this.#targetedInRound = new Int32Array(this.#updates || problem.hasOpaqueOperations ? 0 : states.size);
     this.#targets = new Int32Array(this.#targetedInRound.length);
     this.#awaitedUntil = new Int32Array(states.size);
     this.#awaitedInRound = new Int32Array(states.size);
@@ -86,7 +86,7 @@ export class Branches {
     this.#casByExpectedState = new ClassLists(states.size, classes.size);
     this.choices = new Int32Array(2 + slots + classes.size);
     this.#ranks = new Int32Array(this.choices.length);
-    this.#unknownClasses = [...problem.seen.keys()];
+    this.#unknownClasses = [...problem.observedRanges.keys()];
     for (const of of this.#unknownClasses) {
       const to = classes.to[of]!;
       if (classes.kind[of] === WRITE) this.#writers[to] = of;
@@ -117,13 +117,13 @@ export class Branches {
   collect(): void {
     this.count = 0;
     // The dead-end check is needed only if the current state cannot be produced again, which is rare.
-    const comesAgain = this.#lookahead.comesAgain();
+    const comesAgain = this.#lookahead.canStateRecur();
     if (!comesAgain && this.#lookahead.isDeadEnd()) return;
     this.#gatherChoices();
     let kept = 0;
     for (let i = 0; i < this.count; i++) {
       const choice = this.choices[i]!;
-      if ((comesAgain && choice !== CHOICE_PASS) || this.#lookahead.permits(choice))
+      if ((comesAgain && choice !== CHOICE_PASS) || this.#lookahead.permitsChoice(choice))
         this.choices[kept++] = choice;
     }
     this.count = kept;
@@ -136,7 +136,7 @@ export class Branches {
     const of = classOf[operation]!;
     const kind = classes.kind[of]!;
     const slot = slotOf[operation]!;
-    const hidden = hasSlot(position.either, slot);
+    const hidden = hasSlot(position.maybeDone, slot);
     const result = hasSlot(position.pure, slot) ? NO_STATE : position.resultOf(CHOICE_TAKE);
     if (hidden && !this.#addReturnChoices(kind, result)) return;
     if (!hidden && result !== NO_STATE) this.#add(CHOICE_TAKE, PRIORITY_OWN);
@@ -152,9 +152,9 @@ export class Branches {
    * are needed.
    */
   #addReturnChoices(kind: number, result: number): boolean {
-    const { horizon, opaque } = this.#problem;
+    const { horizon, hasOpaqueOperations } = this.#problem;
     const { state, event } = this.#position;
-    if (kind !== WRITE || opaque) {
+    if (kind !== WRITE || hasOpaqueOperations) {
       const seen = kind === UPDATE && horizon.lastOf(result) > event;
       if (seen && result !== state) this.#add(CHOICE_TAKE, PRIORITY_OWN);
       this.#add(CHOICE_PASS, PRIORITY_LAST);
@@ -191,7 +191,7 @@ export class Branches {
     for (let w = 0; w < position.wordCount; w++) {
       const open = (position.total[w]! | position.partial[w]!) & ~position.done[w]!;
       for (let left = open; left !== 0; left &= left - 1) {
-        const operation = position.occupant[lowestSlot(w, left)]!;
+        const operation = position.operationBySlot[lowestSlot(w, left)]!;
         if (operation === position.deadline) continue;
         if (horizon.lastRejectOf(classes.to[classOf[operation]!]!) > event) return false;
       }
@@ -203,21 +203,21 @@ export class Branches {
    * Finds the states worth reaching before the returning operation, because they can make a pending operation legal.
    */
   #findTargetStates(kind: number): void {
-    const { opaque, horizon, classes, classOf, returnedAt } = this.#problem;
+    const { hasOpaqueOperations, horizon, classes, classOf, returnedAt } = this.#problem;
     const position = this.#position;
     // The effect of an append-like operation or of a cas of unknown outcome depends on the previous state.
     const shapes = kind === UPDATE && horizon.latestReject > position.event;
-    this.#isAnyStateUseful = opaque || kind === ATTEMPT || shapes;
+    this.#isAnyStateUseful = hasOpaqueOperations || kind === ATTEMPT || shapes;
     this.#round++;
     this.#targetCount = 0;
-    if (opaque) return;
+    if (hasOpaqueOperations) return;
     for (let w = 0; w < position.wordCount; w++) {
       for (
         let left = (position.pure[w]! | position.partial[w]!) & ~position.done[w]!;
         left !== 0;
         left &= left - 1
       ) {
-        const operation = position.occupant[lowestSlot(w, left)]!;
+        const operation = position.operationBySlot[lowestSlot(w, left)]!;
         const of = classOf[operation]!;
         if (classes.kind[of] === REJECT) this.#isAnyStateUseful = true;
         else {
@@ -275,7 +275,7 @@ export class Branches {
       for (let left = open; left !== 0; left &= left - 1) {
         const slot = lowestSlot(w, left);
         if (slot === deadlineSlot) continue;
-        const kind = classes.kind[classOf[position.occupant[slot]!]!];
+        const kind = classes.kind[classOf[position.operationBySlot[slot]!]!];
         const result = position.resultOf(FIRST_SLOT_CHOICE + slot);
         if (result === NO_STATE) continue;
         if (result === position.state) {
@@ -289,22 +289,22 @@ export class Branches {
   }
 
   #addAnyUnknown(deadlineKind: number): void {
-    const { classes, slots, opaque, seen } = this.#problem;
-    const { event, state, called, used } = this.#position;
+    const { classes, slots, hasOpaqueOperations, observedRanges } = this.#problem;
+    const { event, state, calledCounts, usedCounts } = this.#position;
     let deadWrite = false;
     let deadUpdate = false;
     let deadAttempt = false;
     for (const of of this.#unknownClasses) {
       const kind = classes.kind[of]!;
-      if (called[of] === used[of] || (kind === ATTEMPT && classes.from[of] !== state)) continue;
+      if (calledCounts[of] === usedCounts[of] || (kind === ATTEMPT && classes.from[of] !== state)) continue;
       const choice = FIRST_SLOT_CHOICE + slots + of;
       if (kind === WRITE && classes.to[of] === state) {
         if (this.#isWorthOverwriting(-1, -1)) this.#add(choice, this.#rankOf(state));
         continue;
       }
-      const { first, last } = seen.get(of)!;
+      const { first, last } = observedRanges.get(of)!;
       // This class leads only to states that no operation observes, so trying one such class of each kind is enough.
-      const dead = !opaque && last < event;
+      const dead = !hasOpaqueOperations && last < event;
       if (
         dead &&
         (!this.#isAnyStateUseful || (kind === WRITE ? deadWrite : kind === UPDATE ? deadUpdate : deadAttempt))
@@ -348,7 +348,7 @@ export class Branches {
 
   /** Returns whether the class has an operation of unknown outcome that was called and has not been linearized. */
   #hasAvailableUnknown(of: number): boolean {
-    return this.#position.called[of]! > this.#position.used[of]!;
+    return this.#position.calledCounts[of]! > this.#position.usedCounts[of]!;
   }
 
   /**
@@ -358,20 +358,21 @@ export class Branches {
    */
   #isWorthOverwriting(slot: number, deadlineSlot: number): boolean {
     const position = this.#position;
-    const { classes, classOf, opaque, slotOf } = this.#problem;
+    const { classes, classOf, hasOpaqueOperations, slotOf } = this.#problem;
     const except = deadlineSlot < 0 ? slotOf[position.deadline]! : deadlineSlot;
     let more = false;
     for (let w = 0; w < position.wordCount && !more; w++) {
-      const open = position.total[w]! & ~position.done[w]! & ~position.either[w]!;
+      const open = position.total[w]! & ~position.done[w]! & ~position.maybeDone[w]!;
       for (let left = open; left !== 0 && !more; left &= left - 1) {
         const other = lowestSlot(w, left);
         more = other !== slot && other !== except;
       }
     }
-    if (!more || opaque || this.#updates) return more;
+    if (!more || hasOpaqueOperations || this.#updates) return more;
     for (let w = 0; w < position.wordCount; w++) {
       for (let left = position.partial[w]! & ~position.done[w]!; left !== 0; left &= left - 1) {
-        if (classes.from[classOf[position.occupant[lowestSlot(w, left)]!]!] === position.state) return true;
+        if (classes.from[classOf[position.operationBySlot[lowestSlot(w, left)]!]!] === position.state)
+          return true;
       }
     }
     const attempts = this.#casByExpectedState;

@@ -50,7 +50,7 @@ export class Classes<S, I, O> {
     return this.#results.size * 40 + this.size * 100;
   }
 
-  of(operation: Operation<I, O>): number {
+  classify(operation: Operation<I, O>): number {
     const { input, output } = operation;
     const effect = this.#hints ? this.#model.effect?.(input, output) : undefined;
     switch (effect?.kind) {
@@ -101,7 +101,7 @@ export class Classes<S, I, O> {
    * Returns the state after a step, like `result`. If an append-like operation produces a new state, returns `UNNUMBERED_STATE`
    * instead of assigning the state a number.
    */
-  peek(state: number, of: number): number {
+  peekResult(state: number, of: number): number {
     return this.kind[of] === UPDATE ? this.#applyClass(state, of, false) : this.result(state, of);
   }
 
@@ -133,7 +133,7 @@ export class Classes<S, I, O> {
   }
 
   #classByKey(kind: number, operation: Operation<I, O>, shows: ((state: S) => boolean) | undefined): number {
-    const key = `${kind} ${this.#keys.of(operation.input)} ${this.#keys.of(operation.output)}`;
+    const key = `${kind} ${this.#keys.intern(operation.input)} ${this.#keys.intern(operation.output)}`;
     const known = this.#byKey.get(key);
     if (known !== undefined) return known;
     const id = this.#createClass(kind, NONE, NONE, operation, shows);

@@ -41,7 +41,7 @@ export interface SearchProblem {
   readonly returnedAt: Int32Array;
   readonly classes: Pick<
     Classes<unknown, unknown, unknown>,
-    'kind' | 'from' | 'to' | 'size' | 'bytes' | 'result' | 'peek'
+    'kind' | 'from' | 'to' | 'size' | 'bytes' | 'result' | 'peekResult'
   >;
   readonly states: Pick<StateTable<unknown>, 'size'>;
   readonly initial: number;
@@ -54,15 +54,15 @@ export interface SearchProblem {
    * For each class of operations of unknown outcome: the first call and the last return among the operations that may
    * observe its effect.
    */
-  readonly seen: ReadonlyMap<number, { readonly first: number; readonly last: number }>;
+  readonly observedRanges: ReadonlyMap<number, { readonly first: number; readonly last: number }>;
   /** True if some operation's behavior is known only through `step`, which disables lookahead. */
-  readonly opaque: boolean;
+  readonly hasOpaqueOperations: boolean;
 }
 
 /** A `SearchProblem` with the operations, classes and states that its numbers refer to. */
 export interface CompiledProblem<S, I, O> extends SearchProblem {
-  readonly given: PartitionOperations<I, O>;
-  /** The index in `given` of each operation. Operations are numbered in call order. */
+  readonly givenOperations: PartitionOperations<I, O>;
+  /** The index in `givenOperations` of each operation. Operations are numbered in call order. */
   readonly positions: Int32Array;
   readonly classes: Classes<S, I, O>;
   readonly states: StateTable<S>;
@@ -73,8 +73,11 @@ export function isUnknown(operation: Operation): boolean {
 }
 
 /** Returns the operations that compilation kept. */
-export function operationsOf<S, I, O>({ given, positions }: CompiledProblem<S, I, O>): Operation<I, O>[] {
-  const { operations } = given;
+export function keptOperations<S, I, O>({
+  givenOperations,
+  positions,
+}: CompiledProblem<S, I, O>): Operation<I, O>[] {
+  const { operations } = givenOperations;
   return Array.from(positions, (position) => operations[position]!);
 }
 
@@ -96,7 +99,7 @@ export function compile<S, I, O>(
     call[i] = operation.call;
     end[i] = operation.return;
     const isLeftOut = isUnknown(operation) && changesNothing(model, operation);
-    classOf[i] = isLeftOut ? NO_CLASS : classes.of(operation);
+    classOf[i] = isLeftOut ? NO_CLASS : classes.classify(operation);
   }
   return buildProblem(model, { operations }, columns, { states, classes, initial }, budget);
 }
@@ -104,7 +107,7 @@ export function compile<S, I, O>(
 /** Like `compile`, for operations already recorded as rows. Appends are not supported. */
 export function compileRead<S, I, O>(
   model: Model<S, I, O>,
-  { given, kindOf, from, to, call, return: end, states, initial }: History<S, I, O>,
+  { givenOperations, kindOf, from, to, call, return: end, states, initial }: History<S, I, O>,
   budget: Budget,
 ): CompiledProblem<S, I, O> {
   const classes = new Classes<S, I, O>(model, states, budget, true);
@@ -118,7 +121,7 @@ export function compileRead<S, I, O>(
     classOf[i] = isLeftOut ? NO_CLASS : classes.classFor(kind, from[i]!, to[i]!, end[i] !== Infinity);
   }
   const columns = { positions, classOf, call, return: end };
-  return buildProblem(model, given, columns, { states, classes, initial }, budget);
+  return buildProblem(model, givenOperations, columns, { states, classes, initial }, budget);
 }
 
 function buildProblem<S, I, O>(
@@ -143,7 +146,7 @@ function buildProblem<S, I, O>(
   if (!opaque) mergeUnseen(kept, seenNow, classes.kind);
   const demand = new StateDemand(classes, final, states.size, laid, initial);
   return {
-    given,
+    givenOperations: given,
     positions: kept.positions,
     ...laid,
     classes,
@@ -151,8 +154,8 @@ function buildProblem<S, I, O>(
     initial,
     horizon: final,
     demand,
-    seen: seenNow,
-    opaque,
+    observedRanges: seenNow,
+    hasOpaqueOperations: opaque,
   };
 }
 

@@ -69,12 +69,12 @@ export class StateDemand {
   }
 
   /** Returns the last call of an operation that needs the state, or a state derived from it by appends alone. */
-  dueUntil(state: number): number {
+  lastNeedingCall(state: number): number {
     return this.#lastNeedingCall[state] ?? NEVER_NEEDED;
   }
 
   /** Returns the last call of an operation that needs exactly this state. */
-  calledUntil(state: number): number {
+  lastObservingCall(state: number): number {
     return this.#lastObservingCall[state] ?? NEVER_NEEDED;
   }
 

@@ -9,7 +9,7 @@ import {
 import type { Budget } from '../budget.ts';
 import type { PartitionOperations, Model } from '../model.ts';
 import type { History } from '../zones/history.ts';
-import { compile, compileRead, isUnknown, operationsOf, type CompiledProblem } from './compile.ts';
+import { compile, compileRead, isUnknown, keptOperations, type CompiledProblem } from './compile.ts';
 import { Search } from './search.ts';
 import { linearize } from './witness.ts';
 
@@ -52,7 +52,7 @@ class Jit<S, I, O> implements Algorithm {
     this.#search = new Search(compiled, this.#budget);
     if (!this.#search.run()) return { kind: 'invalid' };
     const order = positionsOf(compiled, this.#search.choices);
-    const isRead = history !== undefined && history.given === this.#givenOperations;
+    const isRead = history !== undefined && history.givenOperations === this.#givenOperations;
     const course = isRead ? { order, columns: history, initial: history.initial } : undefined;
     return new LazyLinearization(() => idsOf(compiled, order), course);
   }
@@ -86,14 +86,14 @@ function triesById<S, I, O>(
 ): ReadonlyMap<number, number> {
   const { classOf } = compiled;
   const first = new Map<number, number>();
-  operationsOf(compiled).forEach((operation, i) => {
+  keptOperations(compiled).forEach((operation, i) => {
     const of = classOf[i]!;
     if (isUnknown(operation) && tries[of]! > 0 && !first.has(of)) first.set(of, operation.id);
   });
   return new Map([...first].map(([of, id]) => [id, tries[of]!]));
 }
 
-/** Returns the indices in `given` of the operations, in linearization order. */
+/** Returns the indices in `givenOperations` of the operations, in linearization order. */
 function positionsOf<S, I, O>(compiled: CompiledProblem<S, I, O>, choices: Int32Array): Int32Array {
   const { order } = linearize(compiled, choices);
   // Map in place, because `Int32Array.from` takes as long as the search.
@@ -102,7 +102,7 @@ function positionsOf<S, I, O>(compiled: CompiledProblem<S, I, O>, choices: Int32
 }
 
 function idsOf<S, I, O>(
-  { given: { operations } }: CompiledProblem<S, I, O>,
+  { givenOperations: { operations } }: CompiledProblem<S, I, O>,
   positions: Int32Array,
 ): number[] {
   return Array.from(positions, (position) => operations[position]!.id);

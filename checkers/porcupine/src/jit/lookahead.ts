@@ -37,20 +37,20 @@ export class Lookahead {
    * Returns whether some operation can produce the current state again after this event. If so, the search can safely
    * leave the state.
    */
-  comesAgain(): boolean {
+  canStateRecur(): boolean {
     const { state, event } = this.#position;
-    return this.#problem.opaque || !this.#isUnreachableAfter(state, event);
+    return this.#problem.hasOpaqueOperations || !this.#isUnreachableAfter(state, event);
   }
 
   /** Returns false if lookahead shows that the choice leads to a dead end. */
-  permits(choice: number): boolean {
-    const { opaque, classes, classOf, slotOf, slots } = this.#problem;
-    if (opaque) return true;
+  permitsChoice(choice: number): boolean {
+    const { hasOpaqueOperations, classes, classOf, slotOf, slots } = this.#problem;
+    if (hasOpaqueOperations) return true;
     const position = this.#position;
     if (choice >= FIRST_SLOT_CHOICE + slots)
       return this.#mayLeaveState(choice, classes.kind[choice - FIRST_SLOT_CHOICE - slots]!, -1);
     const slot = choice < FIRST_SLOT_CHOICE ? slotOf[position.deadline]! : choice - FIRST_SLOT_CHOICE;
-    const of = classOf[position.occupant[slot]!]!;
+    const of = classOf[position.operationBySlot[slot]!]!;
     if (choice !== CHOICE_PASS) return this.#mayLeaveState(choice, classes.kind[of]!, slot);
     return classes.kind[of] !== WRITE || this.#mayHaveTakenEffectEarlier(classes.to[of]!);
   }
@@ -62,17 +62,17 @@ export class Lookahead {
    * those operations may change the state until the call, and reads can see only their results.
    */
   isDeadEnd(): boolean {
-    const { opaque, demand, returnedAt, classes, classOf } = this.#problem;
-    if (opaque) return false;
+    const { hasOpaqueOperations, demand, returnedAt, classes, classOf } = this.#problem;
+    if (hasOpaqueOperations) return false;
     const position = this.#position;
     const { state, event } = position;
-    const due = demand.dueUntil(state);
+    const due = demand.lastNeedingCall(state);
     if (due <= event || !this.#isUnreachableAfter(state, event - 1)) return false;
-    const called = demand.calledUntil(state);
+    const called = demand.lastObservingCall(state);
     for (let w = 0; w < position.wordCount; w++) {
       const open = position.pure[w]! | position.total[w]! | position.partial[w]!;
-      for (let left = open & ~position.done[w]! & ~position.either[w]!; left !== 0; left &= left - 1) {
-        const operation = position.occupant[lowestSlot(w, left)]!;
+      for (let left = open & ~position.done[w]! & ~position.maybeDone[w]!; left !== 0; left &= left - 1) {
+        const operation = position.operationBySlot[lowestSlot(w, left)]!;
         if (returnedAt[operation]! >= due) continue;
         if (returnedAt[operation]! < called) return true;
         const kind = classes.kind[classOf[operation]!]!;
@@ -93,10 +93,10 @@ export class Lookahead {
     if (!this.#isUnreachableAfter(state, until)) return true;
     const result = this.#position.resultOf(choice);
     if (result === state) return true;
-    const due = demand.dueUntil(state);
+    const due = demand.lastNeedingCall(state);
     // An append-like operation is harmless if the same future operation also needs its result. Calls have unique
     // positions, so equal positions identify the same operation.
-    if (due > event && !(kind === UPDATE && demand.dueUntil(result) === due)) return false;
+    if (due > event && !(kind === UPDATE && demand.lastNeedingCall(result) === due)) return false;
     return !this.#isAwaited(state, slot);
   }
 
@@ -108,7 +108,7 @@ export class Lookahead {
     const { demand } = this.#problem;
     const { state, event } = this.#position;
     if (!this.#isUnreachableAfter(to, event)) return true;
-    if (demand.dueUntil(to) <= event && !this.#isAwaited(to, -1)) return true;
+    if (demand.lastNeedingCall(to) <= event && !this.#isAwaited(to, -1)) return true;
     return this.#leadsTo(state, to) || this.#leadsTo(to, state);
   }
 
@@ -118,8 +118,8 @@ export class Lookahead {
     if (!demand.isExhausted(state, event)) {
       const supplier = demand.supplierOf(state);
       const slot = supplier < 0 ? -1 : slotOf[supplier]!;
-      const { occupant, done } = this.#position;
-      if (slot < 0 || occupant[slot] !== supplier || (done[slot >> 5]! & (1 << (slot & 31))) === 0)
+      const { operationBySlot, done } = this.#position;
+      if (slot < 0 || operationBySlot[slot] !== supplier || (done[slot >> 5]! & (1 << (slot & 31))) === 0)
         return false;
     }
     return !this.#isWrittenAgain(state);
@@ -128,7 +128,7 @@ export class Lookahead {
   /** Returns whether a write of unknown outcome that has not been linearized can produce the state, now or later. */
   #isWrittenAgain(state: number): boolean {
     const writer = this.#writers[state] ?? NO_INDEX;
-    return writer !== NO_INDEX && this.#position.used[writer]! < this.#writes[state]!;
+    return writer !== NO_INDEX && this.#position.usedCounts[writer]! < this.#writes[state]!;
   }
 
   /** Returns whether a pending operation, other than the one in slot `except`, is legal only in this state. */
@@ -136,10 +136,11 @@ export class Lookahead {
     const position = this.#position;
     const { classes, classOf } = this.#problem;
     for (let w = 0; w < position.wordCount; w++) {
-      const undone = (position.pure[w]! | position.partial[w]!) & ~position.done[w]! & ~position.either[w]!;
+      const undone =
+        (position.pure[w]! | position.partial[w]!) & ~position.done[w]! & ~position.maybeDone[w]!;
       for (let left = undone; left !== 0; left &= left - 1) {
         const slot = lowestSlot(w, left);
-        const of = classOf[position.occupant[slot]!]!;
+        const of = classOf[position.operationBySlot[slot]!]!;
         if (slot === except || classes.from[of] !== state) continue;
         if (classes.kind[of] === READ || classes.kind[of] === CAS) return true;
       }

@@ -2,12 +2,13 @@
  * The current position of the search: an event, and a configuration just before that event.
  *
  * A configuration consists of a state, the pending operations of known outcome that are linearized (`done`), those that
- * may count as either linearized or not (`either`), and the operations of unknown outcome used so far (`spent`). It
- * represents all concrete configurations obtained by resolving `either`. These rules keep that representation exact:
+ * may count as either linearized or not (`maybeDone`), and the operations of unknown outcome used so far
+ * (`spentUnknowns`). It represents all concrete configurations obtained by resolving `maybeDone`. These rules keep that
+ * representation exact:
  *
- * - An operation that leaves the current state unchanged may or may not have run here, so it joins `either`.
+ * - An operation that leaves the current state unchanged may or may not have run here, so it joins `maybeDone`.
  * - A write overwrites whatever ran just before it. So when a write is linearized, every pending operation that is
- *   legal in any state may or may not have run before it, and joins `either`.
+ *   legal in any state may or may not have run before it, and joins `maybeDone`.
  *
  *       w(1) |------------|
  *       w(2)    |------|         after w(2) the state is 2, and w(1) may or may not be linearized
@@ -34,19 +35,19 @@ export const FIRST_SLOT_CHOICE = 2;
 export class Position {
   event = 0;
   state: number;
-  spent = EMPTY_MULTISET;
+  spentUnknowns = EMPTY_MULTISET;
   readonly wordCount: number;
   readonly done: Int32Array;
-  readonly either: Int32Array;
+  readonly maybeDone: Int32Array;
   /** Bit sets of the pending operations that are read-only (`pure`), always legal (`total`), or neither (`partial`). */
   readonly pure: Int32Array;
   readonly total: Int32Array;
   readonly partial: Int32Array;
   /** The pending operation in each slot. */
-  readonly occupant: Int32Array;
+  readonly operationBySlot: Int32Array;
   /** For each group of interchangeable operations of unknown outcome, how many were called and how many linearized. */
-  readonly called: Int32Array;
-  readonly used: Int32Array;
+  readonly calledCounts: Int32Array;
+  readonly usedCounts: Int32Array;
   readonly spentTable = new SpentTable();
   readonly problem: SearchProblem;
 
@@ -55,13 +56,13 @@ export class Position {
     this.state = problem.initial;
     this.wordCount = Math.ceil(problem.slots / 32);
     this.done = new Int32Array(this.wordCount);
-    this.either = new Int32Array(this.wordCount);
+    this.maybeDone = new Int32Array(this.wordCount);
     this.pure = new Int32Array(this.wordCount);
     this.total = new Int32Array(this.wordCount);
     this.partial = new Int32Array(this.wordCount);
-    this.occupant = new Int32Array(problem.slots).fill(-1);
-    this.called = new Int32Array(problem.classes.size);
-    this.used = new Int32Array(problem.classes.size);
+    this.operationBySlot = new Int32Array(problem.slots).fill(-1);
+    this.calledCounts = new Int32Array(problem.classes.size);
+    this.usedCounts = new Int32Array(problem.classes.size);
   }
 
   /** The operation that returns at the current event. */
@@ -77,7 +78,7 @@ export class Position {
       const operation = event >> 1;
       const slot = slotOf[operation]!;
       if ((event & 1) === 0) {
-        if (slot < 0) this.called[classOf[operation]!]!++;
+        if (slot < 0) this.calledCounts[classOf[operation]!]!++;
         else this.#applyCall(operation, slot);
       } else {
         if ((this.done[slot >> 5]! & (1 << (slot & 31))) === 0) return true;
@@ -100,16 +101,16 @@ export class Position {
     // Another operation goes first, so the returning operation can no longer count as already linearized. It will be
     // the last operation linearized at this event.
     const word = slot >> 5;
-    this.either[word] = this.either[word]! & ~(1 << (slot & 31));
+    this.maybeDone[word] = this.maybeDone[word]! & ~(1 << (slot & 31));
     if (choice < FIRST_SLOT_CHOICE + slots) {
       const other = choice - FIRST_SLOT_CHOICE;
       this.done[other >> 5]! |= 1 << (other & 31);
-      this.either[other >> 5]! &= ~(1 << (other & 31));
-      this.#linearize(classOf[this.occupant[other]!]!, slot);
+      this.maybeDone[other >> 5]! &= ~(1 << (other & 31));
+      this.#linearize(classOf[this.operationBySlot[other]!]!, slot);
     } else {
       const of = choice - FIRST_SLOT_CHOICE - slots;
-      this.spent = this.spentTable.spend(this.spent, of);
-      this.used[of]!++;
+      this.spentUnknowns = this.spentTable.spend(this.spentUnknowns, of);
+      this.usedCounts[of]!++;
       this.#linearize(of, slot);
     }
   }
@@ -121,16 +122,16 @@ export class Position {
   resultOf(choice: number): number {
     const { classes, classOf, slots } = this.problem;
     if (choice === CHOICE_PASS) return this.state;
-    if (choice === CHOICE_TAKE) return classes.peek(this.state, classOf[this.deadline]!);
+    if (choice === CHOICE_TAKE) return classes.peekResult(this.state, classOf[this.deadline]!);
     if (choice < FIRST_SLOT_CHOICE + slots)
-      return classes.peek(this.state, classOf[this.occupant[choice - FIRST_SLOT_CHOICE]!]!);
-    return classes.peek(this.state, choice - FIRST_SLOT_CHOICE - slots);
+      return classes.peekResult(this.state, classOf[this.operationBySlot[choice - FIRST_SLOT_CHOICE]!]!);
+    return classes.peekResult(this.state, choice - FIRST_SLOT_CHOICE - slots);
   }
 
   /** When backtracking, releases the unknown-outcome operation that a choice used. The caller restores the rest. */
-  takeBack(choice: number): void {
+  releaseUnknown(choice: number): void {
     const of = choice - FIRST_SLOT_CHOICE - this.problem.slots;
-    if (of >= 0) this.used[of]!--;
+    if (of >= 0) this.usedCounts[of]!--;
   }
 
   /** Rewinds to an earlier event. The caller restores the configuration. */
@@ -141,7 +142,7 @@ export class Position {
       const operation = undone >> 1;
       const slot = slotOf[operation]!;
       if ((undone & 1) === 1) this.#occupySlot(operation, slot);
-      else if (slot < 0) this.called[classOf[operation]!]!--;
+      else if (slot < 0) this.calledCounts[classOf[operation]!]!--;
       else this.#vacateSlot(slot);
     }
   }
@@ -151,10 +152,10 @@ export class Position {
     const word = slot >> 5;
     const bit = 1 << (slot & 31);
     const { classes, classOf } = this.problem;
-    const result = classes.peek(this.state, classOf[operation]!);
+    const result = classes.peekResult(this.state, classOf[operation]!);
     if ((this.pure[word]! & bit) !== 0) {
       if (result !== NO_STATE) this.done[word]! |= bit;
-    } else if (result === this.state) this.either[word]! |= bit;
+    } else if (result === this.state) this.maybeDone[word]! |= bit;
   }
 
   #linearize(of: number, deadlineSlot: number): void {
@@ -165,9 +166,9 @@ export class Position {
       for (let left = this.pure[w]! & ~this.done[w]!; left !== 0; left &= left - 1) {
         if (this.#stateAfterLowestSlot(w, left) !== NO_STATE) this.done[w]! |= left & -left;
       }
-      const open = (this.total[w]! | this.partial[w]!) & ~this.done[w]! & ~this.either[w]!;
+      const open = (this.total[w]! | this.partial[w]!) & ~this.done[w]! & ~this.maybeDone[w]!;
       for (let left = open; left !== 0; left &= left - 1) {
-        if (this.#stateAfterLowestSlot(w, left) === this.state) this.either[w]! |= left & -left;
+        if (this.#stateAfterLowestSlot(w, left) === this.state) this.maybeDone[w]! |= left & -left;
       }
     }
   }
@@ -176,25 +177,25 @@ export class Position {
   #stateAfterLowestSlot(word: number, slots: number): number {
     const slot = lowestSlot(word, slots);
     const { classes, classOf } = this.problem;
-    return classes.peek(this.state, classOf[this.occupant[slot]!]!);
+    return classes.peekResult(this.state, classOf[this.operationBySlot[slot]!]!);
   }
 
   #hideOverwritten(deadlineSlot: number): void {
     for (let w = 0; w < this.wordCount; w++)
-      this.either[w]! |= this.total[w]! & ~this.done[w]! & ~bitOf(w, deadlineSlot);
+      this.maybeDone[w]! |= this.total[w]! & ~this.done[w]! & ~bitOf(w, deadlineSlot);
   }
 
   #occupySlot(operation: number, slot: number): void {
-    this.occupant[slot] = operation;
+    this.operationBySlot[slot] = operation;
     this.#slotsOf(operation)[slot >> 5]! |= 1 << (slot & 31);
   }
 
   #vacateSlot(slot: number): void {
     const word = slot >> 5;
     const others = ~(1 << (slot & 31));
-    this.#slotsOf(this.occupant[slot]!)[word]! &= others;
+    this.#slotsOf(this.operationBySlot[slot]!)[word]! &= others;
     this.done[word]! &= others;
-    this.either[word]! &= others;
+    this.maybeDone[word]! &= others;
   }
 
   #slotsOf(operation: number): Int32Array {

@@ -35,7 +35,7 @@ export class Search {
   readonly #choices = new Stack();
   /** Choices not yet tried, by frame. */
   readonly #pending = new Stack();
-  /** Frame layout: event, state, spent, length of #choices, start in #pending, then `done` and `either`. */
+  /** Frame layout: event, state, spent, length of #choices, start in #pending, then `done` and `maybeDone`. */
   readonly #frames = new Stack();
   readonly #frameSize: number;
   /** The furthest event at which a search path failed. */
@@ -110,22 +110,22 @@ export class Search {
   }
 
   #wasVisited(): boolean {
-    const { event, state, spent, done, either, pure } = this.#position;
-    const { opaque, horizon } = this.#problem;
-    const known = !opaque && horizon.lastOf(state) < event ? UNOBSERVED_STATE : state;
-    return this.#memo.covers(event, known, spent, done, either, pure);
+    const { event, state, spentUnknowns, done, maybeDone, pure } = this.#position;
+    const { hasOpaqueOperations, horizon } = this.#problem;
+    const known = !hasOpaqueOperations && horizon.lastOf(state) < event ? UNOBSERVED_STATE : state;
+    return this.#memo.covers(event, known, spentUnknowns, done, maybeDone, pure);
   }
 
   #memoize(): void {
-    const { event, state, spent, done, either } = this.#position;
+    const { event, state, spentUnknowns, done, maybeDone } = this.#position;
     const frames = this.#frames;
     frames.push(event);
     frames.push(state);
-    frames.push(spent);
+    frames.push(spentUnknowns);
     frames.push(this.#choices.length);
     frames.push(this.#pending.length);
     for (let w = 0; w < done.length; w++) frames.push(done[w]!);
-    for (let w = 0; w < either.length; w++) frames.push(either[w]!);
+    for (let w = 0; w < maybeDone.length; w++) frames.push(maybeDone[w]!);
     const { choices, count } = this.#branches;
     for (let i = count - 1; i > 0; i--) this.#pending.push(choices[i]!);
     if ((this.#memo.count & 1023) === 0) this.#budget.checkMemory(this.#bytesInUse());
@@ -140,13 +140,13 @@ export class Search {
     const { items } = this.#frames;
     position.rewind(items[frame]!);
     position.state = items[frame + 1]!;
-    position.spent = items[frame + 2]!;
-    while (this.#choices.length > items[frame + 3]!) position.takeBack(this.#choices.pop());
+    position.spentUnknowns = items[frame + 2]!;
+    while (this.#choices.length > items[frame + 3]!) position.releaseUnknown(this.#choices.pop());
     this.#sharedPrefixLength = Math.min(this.#sharedPrefixLength, this.#choices.length);
     const { wordCount: words } = position;
     for (let w = 0, sets = frame + FRAME_SIZE; w < words; w++, sets++) {
       position.done[w] = items[sets]!;
-      position.either[w] = items[sets + words]!;
+      position.maybeDone[w] = items[sets + words]!;
     }
     const choice = this.#pending.pop();
     if (this.#pending.length === items[frame + 4]!) this.#frames.length = frame;

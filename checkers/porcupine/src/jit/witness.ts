@@ -154,7 +154,7 @@ class WitnessBuilder {
     const { classes, classOf } = this.#problem;
     const operation = this.#bySlot[slot]!;
     const of = classOf[operation]!;
-    const result = classes.peek(this.#state, of);
+    const result = classes.peekResult(this.#state, of);
     if (isPure(classes.kind[of]!)) {
       if (result === NO_STATE) return;
       this.#insert(operation, this.#tail);

@@ -9,16 +9,16 @@ import { ILLEGAL, type Model } from '../model.ts';
 import { online } from '../online/online.ts';
 import { firstDisagreement } from '../testing/conforms.ts';
 import { domains } from '../testing/domains.ts';
-import { resultOf, areStatesEqual } from '../testing/effects.ts';
+import { applyEffect, areStatesEqual } from '../testing/effects.ts';
 import { eventsOf } from '../testing/events.ts';
 import { modelOf, randomHistory } from '../testing/histories.ts';
 import { Random } from '../testing/random.ts';
 import { compare, explainDisagreement } from '../testing/soak.ts';
 import { models } from './models.ts';
-import { draws } from '../testing/draws.ts';
+import { caseCount } from '../testing/draws.ts';
 
 const SEED = 20260;
-const HISTORY_COUNT = draws(3000, 100);
+const HISTORY_COUNT = caseCount(3000, 100);
 /** Models in which the state after a step depends on the step's result. Each has its own test. */
 const RESULT_DEPENDENT_MODELS: ReadonlySet<string> = new Set([
   'unordered-queue',
@@ -45,7 +45,7 @@ describe.each(Object.keys(models))('%s', (name) => {
         if (pure) expect(result === ILLEGAL || model.equal!(from, result), said).toBe(true);
         if (effect?.kind === 'update') expect(result, said).not.toBe(ILLEGAL);
         else if (effect)
-          expect(areStatesEqual(model, result, resultOf(model, effect, from)), said).toBe(true);
+          expect(areStatesEqual(model, result, applyEffect(model, effect, from)), said).toBe(true);
       }
     }
   });

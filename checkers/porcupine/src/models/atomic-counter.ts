@@ -4,7 +4,7 @@
  */
 import { ILLEGAL, type Model } from '../model.ts';
 import { integerAmount, type CounterInput } from './counter.ts';
-import { byKey, describeStep, keyOf, type Answer } from './observe.ts';
+import { partitionByKey, describeStep, keyOf, type Answer } from './observe.ts';
 
 const UPDATE_FUNCTIONS = ['add', 'inc', 'dec'] as const;
 
@@ -28,7 +28,7 @@ export function atomicCounter(initial = 0): Model<AtomicCounterState, CounterInp
     },
     equal: (a, b) => a.sum === b.sum && UPDATE_FUNCTIONS.every((f) => a[f] === b[f]),
     hash: ({ sum }) => sum,
-    partition: byKey,
+    partition: partitionByKey,
     keyOf,
     pure: (input) => input.f === 'read',
     describeOperation: (input, output) => describeStep(input, output, 'refused'),

@@ -13,7 +13,7 @@
 import { ILLEGAL, type Illegal, type Model } from '../model.ts';
 import { container } from './container.ts';
 import { joinHash } from './list.ts';
-import { byKey, describeStep, keyOf, removedElement, type Answer } from './observe.ts';
+import { partitionByKey, describeStep, keyOf, removedElement, type Answer } from './observe.ts';
 import type { QueueInput } from './queue.ts';
 import { entries, get, hashOf, put, sameMap, withoutKey, type TextMap } from './text-map.ts';
 import { describeValue, type Value } from './value.ts';
@@ -50,7 +50,7 @@ export function bag(): Model<BagState, QueueInput, Answer> {
     equal: sameBag,
     hash: (state) =>
       state.reduce((hash, level) => joinHash(joinHash(hash, hashOf(level.elements)), level.lost), 0),
-    partition: byKey,
+    partition: partitionByKey,
     keyOf,
     collection: container('bag', 'enqueue'),
     effect(input, output) {

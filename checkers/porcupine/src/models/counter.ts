@@ -1,6 +1,6 @@
 /** A counter: `add n`, `inc`, `dec` and `read`. Results of updates are ignored; `atomic-counter.ts` checks them. */
 import { ILLEGAL, type Model } from '../model.ts';
-import { byKey, describeStep, keyOf, type Answer } from './observe.ts';
+import { partitionByKey, describeStep, keyOf, type Answer } from './observe.ts';
 
 export type CounterInput = { readonly key?: string } & (
   | { readonly f: 'add'; readonly value: number }
@@ -17,7 +17,7 @@ export function counter(initial = 0): Model<number, CounterInput, Answer> {
     },
     equal: (a, b) => a === b,
     hash: (state) => state,
-    partition: byKey,
+    partition: partitionByKey,
     keyOf,
     pure: (input) => input.f === 'read',
     effect(input, output) {

@@ -10,7 +10,7 @@
 import { ILLEGAL, type Illegal, type Model } from '../model.ts';
 import { holderOf, type Holder, type LockInput } from './holder.ts';
 import { describeLocking } from './mutex.ts';
-import { byKey, conditionalStep, keyOf, type Answer } from './observe.ts';
+import { partitionByKey, conditionalStep, keyOf, type Answer } from './observe.ts';
 
 export interface FencedState {
   readonly holder: Holder | null;
@@ -47,7 +47,7 @@ export function fencedMutex(options: FencedMutexOptions = {}): Model<FencedState
     equal: (a, b) => a.holder === b.holder && a.last === b.last,
     subsumes: (a, b) => a.holder === b.holder && a.last <= b.last,
     hash: ({ holder, last }) => `${last} ${holder}`,
-    partition: byKey,
+    partition: partitionByKey,
     keyOf,
     describeOperation: describeLocking,
     describeState: ({ holder, last }) =>

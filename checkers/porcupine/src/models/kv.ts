@@ -7,7 +7,7 @@
  */
 import { ILLEGAL, type Model } from '../model.ts';
 import { EMPTY_HASH, extendHash } from './hash.ts';
-import { byKey, describeCall, effectOfCas, effectOfRead, keyOf, type Answer } from './observe.ts';
+import { partitionByKey, describeCall, effectOfCas, effectOfRead, keyOf, type Answer } from './observe.ts';
 import { describeValue, hashOfValue, sameValue, type Value } from './value.ts';
 
 export type KvInput = { readonly key?: string } & (
@@ -61,7 +61,7 @@ export function kv(): Model<KvState, KvInput, KvOutput> {
     },
     equal: sameState,
     hash: hashOf,
-    partition: byKey,
+    partition: partitionByKey,
     keyOf,
     effect(input, output) {
       switch (input.f) {

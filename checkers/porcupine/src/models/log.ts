@@ -6,7 +6,7 @@
  */
 import { ILLEGAL, type Effect, type Model } from '../model.ts';
 import { elements, EMPTY_LIST, prepend, reversedList, sameList, type List } from './list.ts';
-import { byKey, describeStep, keyOf, type Answer } from './observe.ts';
+import { partitionByKey, describeStep, keyOf, type Answer } from './observe.ts';
 import { describeValue, isList, sameValue, type Value } from './value.ts';
 
 export type LogInput = { readonly key?: string } & (
@@ -36,7 +36,7 @@ export function log(): Model<LogState, LogInput, Answer> {
     },
     equal: sameList,
     hash: ({ hash }) => hash,
-    partition: byKey,
+    partition: partitionByKey,
     keyOf,
     pure: (input) => input.f === 'read',
     effect,

@@ -6,11 +6,11 @@
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { ILLEGAL, type Effect, type Illegal, type Model } from '../model.ts';
-import { resultOf, areStatesEqual } from '../testing/effects.ts';
+import { applyEffect, areStatesEqual } from '../testing/effects.ts';
 import { kv, type KvInput } from './kv.ts';
 import { register, type RegisterInput } from './register.ts';
 import type { Value } from './value.ts';
-import { draws } from '../testing/draws.ts';
+import { caseCount } from '../testing/draws.ts';
 
 const anyValue: fc.Arbitrary<Value> = fc.oneof(
   fc.constantFrom<Value[]>(
@@ -73,7 +73,7 @@ describe.each([
         expect(model.equal!(a, b)).toBe(model.describeState!(a) === model.describeState!(b));
         if (model.equal!(a, b)) expect(model.hash!(a)).toBe(model.hash!(b));
       }),
-      { numRuns: draws(5000) },
+      { numRuns: caseCount(5000) },
     );
   });
 
@@ -83,7 +83,7 @@ describe.each([
         const text = model.text?.(a);
         if (text && text === model.text?.(b)) expect(model.equal!(a, b)).toBe(true);
       }),
-      { numRuns: draws(5000) },
+      { numRuns: caseCount(5000) },
     );
   });
 
@@ -93,9 +93,9 @@ describe.each([
         const effect = model.effect!(step, answer)!;
         const result = model.step(from, step, answer);
         if (effect.kind === 'update') expectAppendExtendsState(model, effect, from, result);
-        else expect(areStatesEqual(model, result, resultOf(model, effect, from))).toBe(true);
+        else expect(areStatesEqual(model, result, applyEffect(model, effect, from))).toBe(true);
       }),
-      { numRuns: draws(20_000) },
+      { numRuns: caseCount(20_000) },
     );
   });
 });
@@ -149,7 +149,7 @@ describe('updates of a key', () => {
           [...model.lineage!(from)].map(model.describeState!),
         );
       }),
-      { numRuns: draws(2000) },
+      { numRuns: caseCount(2000) },
     );
   });
 
@@ -169,7 +169,7 @@ describe('updates of a key', () => {
           expect(effect.kind === 'update' && effect.shows!(to)).toBe(true);
         },
       ),
-      { numRuns: draws(2000) },
+      { numRuns: caseCount(2000) },
     );
   });
 });

@@ -8,7 +8,14 @@
  */
 import type { Model } from '../model.ts';
 import { holderOf, type Holder, type LockInput } from './holder.ts';
-import { byKey, conditionalStep, describeStep, effectOfChange, keyOf, type Answer } from './observe.ts';
+import {
+  partitionByKey,
+  conditionalStep,
+  describeStep,
+  effectOfChange,
+  keyOf,
+  type Answer,
+} from './observe.ts';
 import { describeValue } from './value.ts';
 
 const UNLOCKED = null;
@@ -17,14 +24,14 @@ const UNLOCKED = null;
 export type MutexState = Holder | true | null;
 
 export function mutex(): Model<MutexState, LockInput, Answer> {
-  return lockOf('mutex', () => true);
+  return createLockModel('mutex', () => true);
 }
 
 export function ownedMutex(): Model<MutexState, LockInput, Answer> {
-  return lockOf('owned-mutex', holderOf);
+  return createLockModel('owned-mutex', holderOf);
 }
 
-function lockOf(
+function createLockModel(
   name: string,
   owner: (input: LockInput) => Holder | true,
 ): Model<MutexState, LockInput, Answer> {
@@ -42,7 +49,7 @@ function lockOf(
     },
     equal: (a, b) => a === b,
     hash: describeValue,
-    partition: byKey,
+    partition: partitionByKey,
     keyOf,
     effect: (input, output) => effectOfChange(...ends(input), output),
     describeOperation: (input, output) => describeLocking(input, output),

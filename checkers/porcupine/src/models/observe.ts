@@ -44,7 +44,7 @@ export function removedElement(answer: Answer): Value {
 }
 
 /** Partitions a history by key, treating keys as independent objects. */
-export function byKey<I extends { readonly key?: string }, O>(
+export function partitionByKey<I extends { readonly key?: string }, O>(
   history: readonly Operation<I, O>[],
 ): readonly Partition<I, O>[] {
   const keys = new Map<string, Operation<I, O>[]>();

@@ -4,7 +4,7 @@
  */
 import type { Model } from '../model.ts';
 import { elements, EMPTY_LIST, prepend, sameList, type List } from './list.ts';
-import { byKey, describeStep, keyOf, removedElement, type Answer } from './observe.ts';
+import { partitionByKey, describeStep, keyOf, removedElement, type Answer } from './observe.ts';
 import { removeHead } from './stack.ts';
 import { describeValue } from './value.ts';
 
@@ -29,7 +29,7 @@ export function priorityQueue(): Model<List, PriorityQueueInput, Answer> {
     },
     equal: sameList,
     hash: ({ hash }) => hash,
-    partition: byKey,
+    partition: partitionByKey,
     keyOf,
     effect(input, output) {
       if (input.f === 'enqueue' || output === undefined) return { kind: 'update' };

@@ -17,7 +17,7 @@ import {
   withoutFirst,
   type List,
 } from './list.ts';
-import { byKey, describeStep, keyOf, removedElement, type Answer } from './observe.ts';
+import { partitionByKey, describeStep, keyOf, removedElement, type Answer } from './observe.ts';
 import { describeValue, sameValue, type Value } from './value.ts';
 
 export type QueueInput = { readonly key?: string } & (
@@ -52,7 +52,7 @@ export function fifoQueue(): Model<QueueState, QueueInput, Answer> {
     },
     equal: sameQueue,
     hash: ({ hash }) => hash,
-    partition: byKey,
+    partition: partitionByKey,
     keyOf,
     collection: container('fifo', 'enqueue'),
     effect(input, output) {

@@ -6,7 +6,7 @@
 import type { Model } from '../model.ts';
 import { holderOf, type Holder, type LockInput } from './holder.ts';
 import { describeLocking } from './mutex.ts';
-import { byKey, conditionalStep, keyOf, type Answer } from './observe.ts';
+import { partitionByKey, conditionalStep, keyOf, type Answer } from './observe.ts';
 
 export interface ReentrantState {
   readonly holder: Holder | null;
@@ -37,7 +37,7 @@ export function reentrantMutex(most = Infinity): Model<ReentrantState, LockInput
     },
     equal: (a, b) => a.holder === b.holder && a.holds === b.holds,
     hash: ({ holder, holds }) => `${holds} ${holder}`,
-    partition: byKey,
+    partition: partitionByKey,
     keyOf,
     describeOperation: describeLocking,
     describeState: ({ holder, holds }) => (holder === null ? 'free' : `held by ${holder} ${holds} times`),

@@ -1,6 +1,6 @@
 /** A register with read, write and compare-and-set. If operations have keys, each key is a separate register. */
 import { ILLEGAL, type Model } from '../model.ts';
-import { byKey, describeCall, effectOfCas, effectOfRead, keyOf, type Answer } from './observe.ts';
+import { partitionByKey, describeCall, effectOfCas, effectOfRead, keyOf, type Answer } from './observe.ts';
 import { describeValue, hashOfValue, sameValue, type Value } from './value.ts';
 
 export type RegisterInput = { readonly key?: string } & (
@@ -34,7 +34,7 @@ export function register(initial: Value = null): Model<Value, RegisterInput, Reg
     },
     equal: sameValue,
     hash: hashOfValue,
-    partition: byKey,
+    partition: partitionByKey,
     keyOf,
     effect(input, output) {
       switch (input.f) {

@@ -4,7 +4,7 @@
  * available. For a release, it means that too few were acquired.
  */
 import type { Model } from '../model.ts';
-import { byKey, conditionalStep, describeStep, keyOf, type Answer } from './observe.ts';
+import { partitionByKey, conditionalStep, describeStep, keyOf, type Answer } from './observe.ts';
 
 export interface SemaphoreInput {
   readonly f: 'acquire' | 'release';
@@ -32,7 +32,7 @@ export function semaphore(permits: number): Model<number, SemaphoreInput, Answer
     },
     equal: (a, b) => a === b,
     hash: (state) => state,
-    partition: byKey,
+    partition: partitionByKey,
     keyOf,
     describeOperation: ({ value, ...input }, output) =>
       describeStep(typeof value === 'number' ? { ...input, value } : input, output, 'refused'),

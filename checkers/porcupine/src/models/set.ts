@@ -13,7 +13,7 @@ import {
   type Operation,
   type Partition,
 } from '../model.ts';
-import { byKey, describeStep, keyOf, type Answer } from './observe.ts';
+import { partitionByKey, describeStep, keyOf, type Answer } from './observe.ts';
 import {
   entries,
   get,
@@ -59,7 +59,7 @@ export function set(): Model<SetState, SetInput, Answer> {
     },
     equal: sameMap,
     hash: hashOf,
-    partition: (history) => byKey(history).flatMap(byElement),
+    partition: (history) => partitionByKey(history).flatMap(byElement),
     keyOf,
     collection: { kind: 'set', event: eventOf },
     pure: (input) => input.f === 'read' || input.f === 'contains',

@@ -5,7 +5,7 @@
 import { ILLEGAL, type Illegal, type Model } from '../model.ts';
 import { container } from './container.ts';
 import { elements, EMPTY_LIST, prepend, sameList, type List } from './list.ts';
-import { byKey, describeStep, keyOf, removedElement, type Answer } from './observe.ts';
+import { partitionByKey, describeStep, keyOf, removedElement, type Answer } from './observe.ts';
 import { describeValue, sameValue, type Value } from './value.ts';
 
 export type StackInput = { readonly key?: string } & (
@@ -29,7 +29,7 @@ export function stack(): Model<List, StackInput, Answer> {
     },
     equal: sameList,
     hash: ({ hash }) => hash,
-    partition: byKey,
+    partition: partitionByKey,
     keyOf,
     collection: container('lifo', 'push'),
     effect(input, output) {

@@ -4,7 +4,7 @@
  */
 import type { Model } from '../model.ts';
 import { kv, type KvInput, type KvState } from './kv.ts';
-import { byKey, describeCall, keyOf, type Answer } from './observe.ts';
+import { partitionByKey, describeCall, keyOf, type Answer } from './observe.ts';
 
 export type StringAppendInput = { readonly key?: string } & (
   | { readonly f: 'append'; readonly value: string }
@@ -19,7 +19,7 @@ export function stringAppend(): Model<KvState, StringAppendInput, Answer> {
     step: (state, input, output) => store.step(state, toKvInput(input), observedOutput(input, output)),
     equal: (a, b) => store.equal!(a, b),
     hash: (state) => store.hash!(state),
-    partition: byKey,
+    partition: partitionByKey,
     keyOf,
     effect: (input, output) => store.effect!(toKvInput(input), observedOutput(input, output)),
     lineage: (state) => store.lineage!(state),

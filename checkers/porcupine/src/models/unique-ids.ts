@@ -3,7 +3,7 @@
  * unused id always exists. Each id is an independent object that is either issued or not.
  */
 import { ILLEGAL, type Effect, type Model, type Operation, type Partition } from '../model.ts';
-import { byKey, describeStep, keyOf, type Answer } from './observe.ts';
+import { partitionByKey, describeStep, keyOf, type Answer } from './observe.ts';
 import { entries, get, hashOf, put, sameMap, type TextMap } from './text-map.ts';
 import { describeValue } from './value.ts';
 
@@ -28,7 +28,7 @@ export function uniqueIds(): Model<UniqueIdsState, UniqueIdsInput, Answer> {
     },
     equal: sameMap,
     hash: hashOf,
-    partition: (history) => byKey(history).flatMap(byId),
+    partition: (history) => partitionByKey(history).flatMap(byId),
     keyOf,
     effect: (_, output): Effect<UniqueIdsState> | undefined =>
       idOf(output) === undefined ? { kind: 'noop' } : undefined,

@@ -9,7 +9,7 @@ import { describe, expect, test } from 'vitest';
 import { ILLEGAL, type Model } from '../model.ts';
 import type { StepAnswer, StepInput } from '../testing/domains.ts';
 import { modelOf } from '../testing/histories.ts';
-import { draws } from '../testing/draws.ts';
+import { caseCount } from '../testing/draws.ts';
 
 interface Step {
   readonly input: StepInput;
@@ -44,9 +44,9 @@ function expectSameLegalSequences<S>(
         worlds = [...distinct.values()];
       }
     }),
-    { numRuns: draws(20_000) },
+    { numRuns: caseCount(20_000) },
   );
-  expect(illegal).toBeGreaterThan(draws(1000));
+  expect(illegal).toBeGreaterThan(caseCount(1000));
 }
 
 describe('nondeterministic states', () => {

@@ -58,7 +58,7 @@ export class Configuration<S> {
     return new Configuration(slots, this.spent, this.path, this.isDead);
   }
 
-  withDeath(isDead: boolean): Configuration<S> {
+  withDeadFlag(isDead: boolean): Configuration<S> {
     return isDead === this.isDead ? this : new Configuration(this.slots, this.spent, this.path, isDead);
   }
 

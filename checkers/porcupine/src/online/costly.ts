@@ -8,7 +8,7 @@ import type { UnknownClass } from './unknown.ts';
 const MAX_COSTLY_OPERATIONS = 5;
 
 /** Returns the ids of the operations of unknown outcome that enlarge the search most, in descending order. */
-export function costly<S>(configurations: readonly Configuration<S>[]): readonly number[] {
+export function costliestOperationIds<S>(configurations: readonly Configuration<S>[]): readonly number[] {
   const counts = new Map<UnknownClass<S>, number>();
   for (const { spent } of configurations)
     for (const one of new Set(spent)) counts.set(one, (counts.get(one) ?? 0) + 1);
@@ -16,5 +16,5 @@ export function costly<S>(configurations: readonly Configuration<S>[]): readonly
     .filter(([, count]) => count < configurations.length)
     .sort(([, a], [, b]) => b - a)
     .slice(0, MAX_COSTLY_OPERATIONS)
-    .map(([{ example }]) => example);
+    .map(([{ exampleId }]) => exampleId);
 }

@@ -6,7 +6,7 @@
 import { CAS } from '../kinds.ts';
 import type { Action } from './action.ts';
 import { Configuration, LINEARIZED, MAYBE_LINEARIZED, PENDING, withSpentOperation } from './configuration.ts';
-import { costly } from './costly.ts';
+import { costliestOperationIds } from './costly.ts';
 import { COMPARED_PER_STEP, type Expansion } from './expansion.ts';
 import { Frontier } from './frontier.ts';
 import type { OnlineOperation } from './operation.ts';
@@ -113,11 +113,13 @@ export class EventSearch<S, I> {
     const { width, exact } = extent;
     const { at, open } = this.#recentEvents;
     const outlook = exact ? this.#lookahead : undefined;
-    const after = new Frontier({ open, outlook, at, since: at + 1 }, this.#unknownOperations);
+    const after = new Frontier({ open, lookahead: outlook, at, since: at + 1 }, this.#unknownOperations);
     const take = (configuration: Configuration<S>): boolean => {
       const { state, slots } = configuration;
       if (exact) this.#remainingSteps -= after.size >> COMPARED_PER_STEP;
-      after.add(outlook ? configuration.withDeath(outlook.isDead(state, slots, at, at + 1)) : configuration);
+      after.add(
+        outlook ? configuration.withDeadFlag(outlook.isDead(state, slots, at, at + 1)) : configuration,
+      );
       return after.size >= width;
     };
     const late: Configuration<S>[] = [];
@@ -127,13 +129,13 @@ export class EventSearch<S, I> {
     }
     // An inexact search stops here if some configurations have already linearized the returning read-only operation.
     if (!exact && after.size > 0 && operation.action!.isPure) return after.configurations;
-    const now = { open, outlook, at, since: at };
+    const now = { open, lookahead: outlook, at, since: at };
     for (const configuration of late) {
       const steps = exact ? Math.max(0, Math.min(extent.steps, this.#remainingSteps)) : extent.steps;
       const complete = this.#expansion.run(configuration, operation, now, { steps, exact }, take);
       if (exact) this.#remainingSteps -= steps - this.#expansion.unusedSteps;
       if (after.size >= width || (exact && !complete)) {
-        if (exact) throw new TooManyConfigurations(costly(after.configurations));
+        if (exact) throw new TooManyConfigurations(costliestOperationIds(after.configurations));
         break;
       }
     }
@@ -145,7 +147,7 @@ export class EventSearch<S, I> {
     { slot, unknown }: OnlineOperation<S, I>,
   ): readonly Configuration<S>[] {
     const { at, open } = this.#recentEvents;
-    const after = new Frontier({ open, outlook: undefined, at, since: at + 1 }, this.#unknownOperations);
+    const after = new Frontier({ open, lookahead: undefined, at, since: at + 1 }, this.#unknownOperations);
     for (const configuration of from) {
       const rest = configuration.withSlot(slot, PENDING);
       const isSpent = configuration.slots[slot] === LINEARIZED;

@@ -157,7 +157,7 @@ export class Expansion<S, I> {
       for (const state of this.#targetStates)
         for (const one of unknown.groupsContributingTo(state)) shown.add(one);
       if (this.#isAnyLiveStateUseful)
-        for (const one of this.#comparisonContext.outlook!.contributingUnknowns()) shown.add(one);
+        for (const one of this.#comparisonContext.lookahead!.contributingUnknowns()) shown.add(one);
       yield* shown;
     } else {
       for (const state of this.#targetStates) {
@@ -171,7 +171,7 @@ export class Expansion<S, I> {
   #tryUnknown(from: Configuration<S>, one: UnknownClass<S>, found: Configuration<S>[]): void {
     const next = one.action.result(from.state);
     if (!next || !this.#isUsefulStep(from, one.action, next, -1)) return;
-    if (countOf(from.spent, one) >= one.called) return;
+    if (countOf(from.spent, one) >= one.calledCount) return;
     found.push(this.#linearize(from, one.action, next, -1, one));
   }
 
@@ -219,8 +219,8 @@ export class Expansion<S, I> {
   }
 
   #isDead(state: State<S>, slots: readonly number[]): boolean {
-    const { outlook, at } = this.#comparisonContext;
-    return outlook?.isDead(state, slots, at, at) === true;
+    const { lookahead, at } = this.#comparisonContext;
+    return lookahead?.isDead(state, slots, at, at) === true;
   }
 
   /**
@@ -284,9 +284,9 @@ export class Expansion<S, I> {
    */
   #addUpdateTargets(state: State<S>, action: Action<S>): void {
     if (!this.#isExact) return;
-    const { outlook, at } = this.#comparisonContext;
+    const { lookahead, at } = this.#comparisonContext;
     const next = action.result(state);
-    if (next && outlook?.isAsGoodAsDead(next, at)) this.#isAnyLiveStateUseful = true;
+    if (next && lookahead?.subsumesDeadState(next, at)) this.#isAnyLiveStateUseful = true;
     else this.#isAnyStateUseful = true;
   }
 

@@ -18,7 +18,7 @@ export type OpenOperations<S, I> = readonly (OnlineOperation<S, I> | undefined)[
 /** Context for comparing configurations, either at an event or just after it (`since` is later than `at`). */
 export interface ComparisonContext<S, I> {
   readonly open: OpenOperations<S, I>;
-  readonly outlook: Lookahead<S, I> | undefined;
+  readonly lookahead: Lookahead<S, I> | undefined;
   readonly at: number;
   readonly since: number;
 }
@@ -81,7 +81,7 @@ export function coversConfiguration<S, I>(
 ): boolean {
   if (!isSubMultiset(a.spent, b.spent)) return false;
   if (!b.isDead) return a.state === b.state && coversSlots(moment, a, b, ALLOW_NO_EXTRA);
-  const free = moment.outlook?.isAsGoodAsDead(a.state, moment.at)
+  const free = moment.lookahead?.subsumesDeadState(a.state, moment.at)
     ? ALLOW_EXTRA_TOTAL
     : ALLOW_EXTRA_UNOBSERVED;
   if (free === ALLOW_EXTRA_UNOBSERVED && !a.isDead) return false;
@@ -89,7 +89,7 @@ export function coversConfiguration<S, I>(
 }
 
 function coversSlots<S, I>(
-  { open, outlook, at, since }: ComparisonContext<S, I>,
+  { open, lookahead, at, since }: ComparisonContext<S, I>,
   a: Configuration<S>,
   b: Configuration<S>,
   free: number,
@@ -101,7 +101,7 @@ function coversSlots<S, I>(
     const action = operation?.action;
     if (!action) return false;
     if (mark === LINEARIZED) {
-      if (action.isPure || outlook?.isBetterDone(operation, a.slots, at, since)) continue;
+      if (action.isPure || lookahead?.doneSubsumesPending(operation, a.slots, at, since)) continue;
     } else if (free === ALLOW_EXTRA_TOTAL ? action.isTotal : free > 0 && keepsStateUnobserved(action.kind))
       continue;
     return false;

@@ -26,7 +26,7 @@ import type { KeyInterner } from '../key.ts';
 import type { Model } from '../model.ts';
 import { actionOf } from './action.ts';
 import { Configuration, countOf, type VisitedState } from './configuration.ts';
-import { costly } from './costly.ts';
+import { costliestOperationIds } from './costly.ts';
 import { Expansion } from './expansion.ts';
 import { OnlineOperation, type OnlineEvent } from './operation.ts';
 import { Lookahead } from './lookahead.ts';
@@ -156,7 +156,7 @@ export class KeyChecker<S, I, O> {
     operation.status = 'unknown';
     const { action, input, id } = operation;
     if (action)
-      operation.unknown = this.#unknownOperations.classOf(action, () => String(this.#keys.of(input)), id);
+      operation.unknown = this.#unknownOperations.classOf(action, () => String(this.#keys.intern(input)), id);
     this.#append({ kind: 'unknown', operation });
   }
 
@@ -197,12 +197,12 @@ export class KeyChecker<S, I, O> {
       for (let slot = 0; slot < this.#slots; slot++)
         if (!recent.open[slot]) from = this.#eventSearch.withoutFailed(from, slot);
       this.#frontier = this.#eventSearch.run(from, recent.end, NARROW_SEARCH);
-      recent.unwind();
+      recent.seekToEnd();
       if (this.#frontier.length > 0) return;
     }
     recent.rewind(recent.start);
     try {
-      const outlook = Lookahead.of(this.#model, this.#states, recent, this.#unknownOperations);
+      const outlook = Lookahead.build(this.#model, this.#states, recent, this.#unknownOperations);
       this.#frontier = this.#eventSearch.run(
         this.#baseConfigurations,
         recent.end,
@@ -216,7 +216,7 @@ export class KeyChecker<S, I, O> {
       if (!(error instanceof TooManyConfigurations)) throw error;
       this.#endUnknown('configurations', error.costly);
     }
-    recent.unwind();
+    recent.seekToEnd();
   }
 
   /**
@@ -233,11 +233,11 @@ export class KeyChecker<S, I, O> {
       return;
     }
     recent.rewind(start);
-    const outlook = Lookahead.of(this.#model, this.#states, recent, this.#unknownOperations, settled);
+    const outlook = Lookahead.build(this.#model, this.#states, recent, this.#unknownOperations, settled);
     const isEarly = length < MAX_WAITING_CHUNKS * this.#chunkSize && this.#bytesInUse <= this.#memory;
     const target = outlook && (isEarly || outlook.limit - start > length / 4) ? outlook.limit : settled;
     if (isEarly && (outlook?.limit ?? start) - start < length / 4) {
-      recent.unwind();
+      recent.seekToEnd();
       return;
     }
     try {
@@ -251,7 +251,7 @@ export class KeyChecker<S, I, O> {
       if (!(error instanceof TooManyConfigurations)) throw error;
       this.#endUnknown('configurations', error.costly);
     }
-    recent.unwind();
+    recent.seekToEnd();
     if (this.#finalVerdict) return;
     // Every current configuration descends from the checkpoint, so an empty checkpoint would be a bug.
     if (this.#baseConfigurations.length === 0)
@@ -293,8 +293,8 @@ export class KeyChecker<S, I, O> {
     this.#frontier = this.#frontier.flatMap((configuration) => withoutSettled(configuration, settled) ?? []);
     for (const open of this.#recentEvents.open) if (open) open.configurationsBeforeCall = [];
     for (const [one, count] of settled) {
-      one.called -= count;
-      if (one.called === 0) this.#unknownOperations.forget(one);
+      one.calledCount -= count;
+      if (one.calledCount === 0) this.#unknownOperations.forget(one);
     }
   }
 
@@ -334,7 +334,7 @@ export class KeyChecker<S, I, O> {
     const half = this.#recentEvents.start + this.#recentEvents.length / 2;
     const oldest = this.#recentEvents.open.filter((open) => open !== undefined && open.call < half);
     if (events * BYTES_PER_EVENT < this.#memory / 2 || oldest.length === 0) {
-      this.#endUnknown('memory', costly(this.#baseConfigurations));
+      this.#endUnknown('memory', costliestOperationIds(this.#baseConfigurations));
       return;
     }
     // Treat the oldest pending operations as having an unknown outcome, so that old events can be discarded.

@@ -68,7 +68,7 @@ export class Lookahead<S, I> {
    * that event. All operations called before `settled` must have ended, and the cursor of `recent` must be at the
    * start. Returns undefined if no lookahead is possible.
    */
-  static of<S, I>(
+  static build<S, I>(
     model: Pick<Model<S>, 'lineage'>,
     states: StatePool<S>,
     recent: RecentEvents<S, I>,
@@ -145,7 +145,7 @@ export class Lookahead<S, I> {
   }
 
   /** Returns whether `state` allows every continuation that a state observed by no operation allows. */
-  isAsGoodAsDead(state: State<S>, at: number): boolean {
+  subsumesDeadState(state: State<S>, at: number): boolean {
     if (at >= this.limit) return false;
     if (this.#lastRejectionEvent < at) return true;
     if (this.#isRejected(state, at)) return false;
@@ -160,7 +160,7 @@ export class Lookahead<S, I> {
    * write must have returned before `limit`, because future operations may observe a write that takes effect after
    * `limit`.
    */
-  isBetterDone(
+  doneSubsumesPending(
     { action, status, end }: OnlineOperation<S, I>,
     slots: readonly number[],
     at: number,

@@ -14,7 +14,7 @@ import { eventsOf } from '../testing/events.ts';
 import { Random } from '../testing/random.ts';
 import { simulate, withStaleRead, type KvOperation, type SimulationSettings } from '../testing/simulate.ts';
 import { online, type OnlineEvent } from './online.ts';
-import { draws } from '../testing/draws.ts';
+import { caseCount } from '../testing/draws.ts';
 
 interface OperationGenerator<I, O> {
   input(random: Random): I;
@@ -134,7 +134,7 @@ function withoutHints<S, I, O>({ name, init, step, equal, hash }: Model<S, I, O>
 }
 
 describe('after each event of a random history, the verdict is that of the definition', () => {
-  const HISTORIES = draws(3000);
+  const HISTORIES = caseCount(3000);
   test('the online verdict of a register equals that of brute force after each event', () => {
     expect(expectBruteForceAgrees(register(), registerGenerator, HISTORIES)).toBeGreaterThan(HISTORIES / 4);
   });
@@ -196,7 +196,7 @@ describe('histories of a correct store', () => {
 
   test('with one changed output, the verdict matches the offline check and comes at the first invalid prefix', () => {
     let invalid = 0;
-    for (let seed = 0; seed < draws(1000); seed++) {
+    for (let seed = 0; seed < caseCount(1000); seed++) {
       const random = new Random(seed);
       const history = mutate(
         simulate({
@@ -220,7 +220,7 @@ describe('histories of a correct store', () => {
       expect(checkOperations(kv(), operationsOf(events.slice(0, at + 1))).verdict, shown).toBe('invalid');
       expect(checkOperations(kv(), operationsOf(events.slice(0, at))).verdict, shown).toBe('valid');
     }
-    expect(invalid).toBeGreaterThan(draws(200));
+    expect(invalid).toBeGreaterThan(caseCount(200));
   });
 
   test('with a stale read, the online check reports the same verdict and completion as the offline check', () => {

@@ -44,7 +44,7 @@ export class RecentEvents<S, I> {
     if (operation.status === 'failed') return;
     if (kind === 'call') this.open[operation.slot] = operation;
     else this.open[operation.slot] = undefined;
-    if (kind === 'unknown' && operation.unknown) operation.unknown.called++;
+    if (kind === 'unknown' && operation.unknown) operation.unknown.calledCount++;
   }
 
   /** Moves the cursor back to `at`. Any operation that failed in between must already have the status `failed`. */
@@ -55,12 +55,12 @@ export class RecentEvents<S, I> {
       if (operation.status === 'failed') continue;
       if (kind === 'call') this.open[operation.slot] = undefined;
       else this.open[operation.slot] = operation;
-      if (kind === 'unknown' && operation.unknown) operation.unknown.called--;
+      if (kind === 'unknown' && operation.unknown) operation.unknown.calledCount--;
     }
   }
 
   /** Moves the cursor to the end. */
-  unwind(): void {
+  seekToEnd(): void {
     while (this.#position < this.end) this.forward();
   }
 

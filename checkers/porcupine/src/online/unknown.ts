@@ -13,14 +13,14 @@ export class UnknownClass<S> {
   /** Distinguishes classes that have the same kind and states, such as different appends. */
   readonly key: string;
   /** Id of one operation of the class, for messages. */
-  readonly example: number;
-  called = 0;
+  readonly exampleId: number;
+  calledCount = 0;
 
   constructor(order: number, action: Action<S>, key: string, example: number) {
     this.order = order;
     this.action = action;
     this.key = key;
-    this.example = example;
+    this.exampleId = example;
   }
 }
 

@@ -26,7 +26,7 @@ export function firstDisagreement<S, I, O>(
   for (const [i, [input, output]] of operations.entries()) {
     const what = event(input, output);
     if (!what || (what.kind === 'insert' && numbers.has(what.element))) continue;
-    const [asked, answered] = asDefined(what, numberOf);
+    const [asked, answered] = toCollectionStep(what, numberOf);
     const next = model.step(state, input, output);
     const nextDefined = definition.step(defined, asked, answered);
     if ((next === ILLEGAL) !== (nextDefined === ILLEGAL)) return i;
@@ -37,7 +37,7 @@ export function firstDisagreement<S, I, O>(
   return -1;
 }
 
-function asDefined(
+function toCollectionStep(
   event: CollectionEvent,
   numberOf: (element: ElementKey) => number,
 ): readonly [CollectionInput, CollectionOutput | undefined] {

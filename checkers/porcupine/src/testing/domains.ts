@@ -41,7 +41,7 @@ const registerDomain: Domain = {
   answers: ({ f }) => answersOf(f, { read: readAnswers([null, 1, 2]), cas: [{ ok: true }, REFUSED_ANSWER] }),
 };
 
-function containerOf(put: string, take: string, values: readonly Value[]): Domain {
+function containerDomain(put: string, take: string, values: readonly Value[]): Domain {
   return {
     inputs: [...inputsFor(put, values), ...repeatInput(values.length, take)],
     answers: ({ f }) => answersOf(f, { [take]: [...readAnswers(values), REFUSED_ANSWER] }),
@@ -102,10 +102,10 @@ export const domains: Readonly<Record<string, Domain>> = {
     answers: ({ f }) =>
       answersOf(f, { append: [OK_ANSWER, ...readAnswers([0, 1, 2])], read: readAnswers(LOG_VALUES) }),
   },
-  'fifo-queue': containerOf('enqueue', 'dequeue', [1, 2, 3]),
-  'unordered-queue': containerOf('enqueue', 'dequeue', [1, 2, 3]),
-  'priority-queue': containerOf('enqueue', 'dequeue', [1, 2, 3]),
-  stack: containerOf('push', 'pop', [1, 2, 3]),
+  'fifo-queue': containerDomain('enqueue', 'dequeue', [1, 2, 3]),
+  'unordered-queue': containerDomain('enqueue', 'dequeue', [1, 2, 3]),
+  'priority-queue': containerDomain('enqueue', 'dequeue', [1, 2, 3]),
+  stack: containerDomain('push', 'pop', [1, 2, 3]),
   set: {
     inputs: [
       ...['add', 'remove', 'contains'].flatMap((f) => inputsFor(f, [1, 2])),

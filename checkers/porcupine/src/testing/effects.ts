@@ -1,7 +1,7 @@
 /** Computes the result that a declared `Effect` predicts, so that tests can compare it with the model's `step`. */
 import { ILLEGAL, type Effect, type Illegal, type Model } from '../model.ts';
 
-export function resultOf<S>(
+export function applyEffect<S>(
   model: Model<S>,
   effect: Exclude<Effect<S>, { kind: 'update' }>,
   from: S,

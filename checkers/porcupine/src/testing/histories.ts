@@ -27,7 +27,7 @@ interface PlannedOperation {
 export function randomHistory(name: string, random: Random, most = 6): SmallHistory {
   const domain = domains[name]!;
   const drafts = Array.from({ length: random.int(most) + 1 }, () => planOperation(domain, random));
-  const answers = answersOfCorrect(modelOf(name), drafts, domain, random);
+  const answers = correctAnswers(modelOf(name), drafts, domain, random);
   const lies = random.int(4) === 0 ? 0 : 0.5;
   return drafts.map((one, id): Operation<StepInput, StepAnswer> => {
     const { input, call } = one;
@@ -55,7 +55,7 @@ function planOperation(domain: Domain, random: Random): PlannedOperation {
  * Returns the result that a correct object gives for each draft operation. If no result is legal, as for the release of
  * a free lock, the result is random.
  */
-function answersOfCorrect(
+function correctAnswers(
   model: Model,
   drafts: readonly PlannedOperation[],
   domain: Domain,

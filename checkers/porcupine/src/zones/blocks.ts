@@ -32,16 +32,16 @@ export interface Blocks {
 
 type OperationTimes = Pick<History<unknown, unknown, unknown>, 'call' | 'return' | 'scratch'>;
 
-export function blocksOf(
+export function buildBlocks(
   history: OperationTimes,
-  { maker }: Versions,
+  { producer }: Versions,
   evidence: Evidence,
   until: number,
   budget: Budget,
 ): Blocks | Violation {
   const { call, return: end, scratch } = history;
-  const { shownBy, versionOf, parent, live } = evidence;
-  const versions = maker.length;
+  const { provenBy, versionOf, parent, provenVersionCount } = evidence;
+  const versions = producer.length;
   const next = scratch.int32(versions, NONE);
   const firstReturn = scratch.float64(versions, Infinity);
   const lastCall = scratch.float64(versions, -Infinity);
@@ -59,16 +59,16 @@ export function blocksOf(
   const lastToCall = (version: number): number =>
     firstOperationOnVersion(version, versionOf, call, lastCall[version]!);
 
-  const roots = scratch.int32(live + 1);
+  const roots = scratch.int32(provenVersionCount + 1);
   let blocks = 1;
   for (let v = 1; v < versions; v++) {
-    if (shownBy[v] === NONE) continue;
+    if (provenBy[v] === NONE) continue;
     const before = parent[v]!;
     if (before === NONE) roots[blocks++] = v;
     else if (next[before] === NONE) next[before] = v;
     else {
       const other = next[before]!;
-      return { suspects: [maker[v]!, maker[other]!, shownBy[v]!, shownBy[other]!] };
+      return { suspects: [producer[v]!, producer[other]!, provenBy[v]!, provenBy[other]!] };
     }
   }
 
@@ -86,10 +86,10 @@ export function blocksOf(
       seen++;
       if (firstReturn[v]! < f) f = firstReturn[v]!;
       // No operation on a version may return before its producer is called, or before a call on an earlier version.
-      const by = maker[v]!;
+      const by = producer[v]!;
       if (by !== NONE && firstReturn[v]! < call[by]!)
-        return { suspects: [firstToReturn(v), by, shownBy[v]!] };
-      if (firstReturn[v]! < s) return { suspects: [firstToReturn(v), lastToCall(latest), shownBy[v]!] };
+        return { suspects: [firstToReturn(v), by, provenBy[v]!] };
+      if (firstReturn[v]! < s) return { suspects: [firstToReturn(v), lastToCall(latest), provenBy[v]!] };
       if (lastCall[v]! > s) {
         s = lastCall[v]!;
         latest = v;
@@ -98,7 +98,7 @@ export function blocksOf(
     first[b] = f;
     last[b] = s;
   }
-  if (seen <= live) return { suspects: cycleEvidence(maker, evidence, root, next) };
+  if (seen <= provenVersionCount) return { suspects: cycleEvidence(producer, evidence, root, next) };
   return {
     next,
     firstReturn,
@@ -117,7 +117,7 @@ function conflictOf(
   a: number,
   b: number,
   { root, next, first }: Pick<Blocks, 'root' | 'next' | 'first'>,
-  { versionOf, shownBy }: Evidence,
+  { versionOf, provenBy }: Evidence,
   { call, return: end, scratch }: OperationTimes,
 ): Violation {
   const blockOf = scratch.int32(next.length, NONE);
@@ -137,25 +137,25 @@ function conflictOf(
   }
   for (const by of [lateInA, lateInB]) if (by !== NONE) suspects.push(by);
   // Include the observers, which may be the only evidence of which version an append produced.
-  return { suspects: suspects.flatMap((by) => [by, shownBy[versionOf[by]!]!]) };
+  return { suspects: suspects.flatMap((by) => [by, provenBy[versionOf[by]!]!]) };
 }
 
 /** Returns the operations that show a cycle: states that each derive from another, with no write to start the chain. */
 function cycleEvidence(
-  maker: Versions['maker'],
-  { shownBy, parent }: Evidence,
+  maker: Versions['producer'],
+  { provenBy, parent }: Evidence,
   root: Int32Array,
   next: Int32Array,
 ): number[] {
   const reached = new Uint8Array(maker.length);
   for (const first of root) for (let v = first; v !== NONE; v = next[v]!) reached[v] = 1;
   const versions = new Set<number>();
-  let version = shownBy.findIndex((by, v) => by !== NONE && reached[v] === 0);
+  let version = provenBy.findIndex((by, v) => by !== NONE && reached[v] === 0);
   while (!versions.has(version)) {
     versions.add(version);
     version = parent[version]!;
   }
-  return [...versions].flatMap((v) => [maker[v]!, shownBy[v]!]);
+  return [...versions].flatMap((v) => [maker[v]!, provenBy[v]!]);
 }
 
 /** Returns the first operation on `version` whose entry in `times` equals `time`. A loop is faster than a callback. */

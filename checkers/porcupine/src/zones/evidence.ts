@@ -3,8 +3,8 @@
  * a given time, because their producer returned or another operation observed them.
  *
  * Ambiguous operations are weakened, so that an `invalid` verdict stays sound: a read of a state with several possible
- * producers is dropped, and a cas that found such a state counts as a write. `doubt` is then set, because a history
- * that appears valid may not be.
+ * producers is dropped, and a cas that found such a state counts as a write. `undecidedReason` is then set, because a
+ * history that appears valid may not be.
  *
  * An operation of unknown outcome whose version was never observed is dropped. If the operation took effect, nothing
  * read its result before the next write, so the history is linearizable without it, except that a failed cas may need
@@ -23,21 +23,21 @@ export interface Violation {
 
 export interface Evidence {
   /** For each version, the completed operation that proves that the version existed, or `NONE`. */
-  readonly shownBy: Int32Array;
+  readonly provenBy: Int32Array;
   /** For each operation, the version that it produced or observed, or `NONE` if irrelevant. */
   readonly versionOf: Int32Array;
   /** Number of versions that certainly existed, excluding the initial version. */
-  readonly live: number;
+  readonly provenVersionCount: number;
   /** For each version, the version that it certainly derives from by a compare-and-set or an append. */
   readonly parent: Int32Array;
-  readonly doubt: string | undefined;
+  readonly undecidedReason: string | undefined;
 }
 
 const AMBIGUOUS_WRITER_REASON = 'an observed value may have been written by more than one operation';
 const UNKNOWN_CAS_REASON = 'whether some cas took effect is unknown';
 
 /** Collects the evidence from the calls and returns up to the time `until`. */
-export function evidenceOf(
+export function collectEvidence(
   history: Pick<
     History<unknown, unknown, unknown>,
     'count' | 'kindOf' | 'from' | 'call' | 'return' | 'scratch'
@@ -47,17 +47,17 @@ export function evidenceOf(
   budget: Budget,
 ): Evidence | Violation {
   const { count, kindOf, from, call, return: end, scratch } = history;
-  const { maker, parent: parentOf, made, own } = versions;
-  const shownBy = scratch.int32(maker.length, NONE);
-  const parent = scratch.int32(maker.length, NONE);
+  const { producer, parent: parentOf, versionByState, versionByOperation } = versions;
+  const shownBy = scratch.int32(producer.length, NONE);
+  const parent = scratch.int32(producer.length, NONE);
   const versionOf = scratch.int32(count, NONE);
   let live = 0;
-  let doubt: string | undefined;
+  let undecidedReason: string | undefined;
 
   /** Records that `observer` proves the existence of a version and its ancestors. Returns a violation, if any. */
   const show = (version: number, observer: number): Violation | undefined => {
     for (let v = version; v !== INITIAL_VERSION && shownBy[v] === NONE;) {
-      const by = maker[v]!;
+      const by = producer[v]!;
       if (call[by]! > until) return { suspects: [observer] };
       shownBy[v] = observer;
       live++;
@@ -69,7 +69,7 @@ export function evidenceOf(
       if (before === NONE) return undefined;
       if (before === NO_PRODUCER) return { suspects: [observer, by] };
       if (before < 0) {
-        doubt = AMBIGUOUS_WRITER_REASON;
+        undecidedReason = AMBIGUOUS_WRITER_REASON;
         return undefined;
       }
       parent[v] = before;
@@ -86,9 +86,9 @@ export function evidenceOf(
     if (end[i]! > until) continue;
     const kind = kindOf[i]!;
     if (kind === READ) {
-      const version = made[from[i]!]!;
+      const version = versionByState[from[i]!]!;
       if (version === NO_PRODUCER) return { suspects: [i] };
-      if (version < 0) doubt = AMBIGUOUS_WRITER_REASON;
+      if (version < 0) undecidedReason = AMBIGUOUS_WRITER_REASON;
       else {
         versionOf[i] = version;
         // Usually another operation has already proved this version.
@@ -97,25 +97,25 @@ export function evidenceOf(
       }
     } else if (kind === WRITE) {
       // Fast path: the body of `show` for a version without a parent.
-      const version = own[i]!;
+      const version = versionByOperation[i]!;
       if (shownBy[version] !== NONE) continue;
       shownBy[version] = i;
       versionOf[i] = version;
       writes++;
     } else if (kind === CAS) {
-      const wrong = shownBy[own[i]!] === NONE ? show(own[i]!, i) : undefined;
+      const wrong = shownBy[versionByOperation[i]!] === NONE ? show(versionByOperation[i]!, i) : undefined;
       if (wrong) return wrong;
     } else if (kind > CAS) areOthers = true;
   }
   live += writes;
   for (let i = 0; areOthers && i < count; i++) {
     if (end[i]! > until || versionOf[i] !== NONE) continue;
-    if (kindOf[i] === ATTEMPT) doubt ??= UNKNOWN_CAS_REASON;
+    if (kindOf[i] === ATTEMPT) undecidedReason ??= UNKNOWN_CAS_REASON;
     else if (kindOf[i] === UPDATE) {
-      versionOf[i] = own[i]!;
-      shownBy[own[i]!] = i;
+      versionOf[i] = versionByOperation[i]!;
+      shownBy[versionByOperation[i]!] = i;
       live++;
     }
   }
-  return { shownBy, versionOf, live, parent, doubt };
+  return { provenBy: shownBy, versionOf, provenVersionCount: live, parent, undecidedReason };
 }

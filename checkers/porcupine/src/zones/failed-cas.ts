@@ -37,9 +37,9 @@ export function provenBeforeAndAfter<S, I, O>(
   if (blocks.lastCall[version]! > end)
     return { suspects: [blocks.firstToReturn(version), blocks.lastToCall(version), reject] };
   const next = blocks.next[version]!;
-  if (next === NONE || history.call[versions.maker[next]!]! <= end) return undefined;
+  if (next === NONE || history.call[versions.producer[next]!]! <= end) return undefined;
   return {
-    suspects: [blocks.firstToReturn(version), versions.maker[next]!, evidence.shownBy[next]!, reject],
+    suspects: [blocks.firstToReturn(version), versions.producer[next]!, evidence.provenBy[next]!, reject],
   };
 }
 
@@ -67,7 +67,8 @@ export function provenWithoutLaterWrite<S, I, O>(
   const present = blocks.root.indexOf(root);
   for (let b = 1; b < blocks.root.length; b++) {
     const mustComeBefore = blocks.first[b]! < blocks.last[present]!;
-    if (b !== present && !mustComeBefore && call[versions.maker[blocks.root[b]!]!]! <= now) return undefined;
+    if (b !== present && !mustComeBefore && call[versions.producer[blocks.root[b]!]!]! <= now)
+      return undefined;
   }
   return { suspects: [blocks.firstToReturn(version), blocks.lastToCall(version), reject] };
 }
@@ -77,7 +78,7 @@ function certainlyEarlierVersion<S, I, O>(
   { history, versions, evidence, blocks }: PartitionFacts<S, I, O>,
   reject: number,
 ): number | undefined {
-  const version = versions.made[history.from[reject]!]!;
-  if (version < 0 || (version !== INITIAL_VERSION && evidence.shownBy[version] === NONE)) return undefined;
+  const version = versions.versionByState[history.from[reject]!]!;
+  if (version < 0 || (version !== INITIAL_VERSION && evidence.provenBy[version] === NONE)) return undefined;
   return blocks.firstReturn[version]! < history.call[reject]! ? version : undefined;
 }

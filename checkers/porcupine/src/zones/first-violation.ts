@@ -13,7 +13,7 @@ export type PrefixResult = Int32Array | Violation | Undecided;
 export interface ExplainedPrefix {
   readonly completions: number;
   /** True if the next completion is known to be a violation. */
-  readonly isMost: boolean;
+  readonly isMaximal: boolean;
   /** Return times of the last completion in the linearizable prefix and of the next completion. */
   readonly until: number;
   readonly next: number;
@@ -30,7 +30,7 @@ export function longestValidPrefix(
   violation: Violation,
   decide: (until: number) => PrefixResult,
 ): ExplainedPrefix {
-  const returns = returnsOf(history);
+  const returns = sortedReturnTimes(history);
   let high = returns.length - 1;
   let low = -1;
   let order: Int32Array = new Int32Array();
@@ -80,7 +80,7 @@ export function longestValidPrefix(
   const isMost = low + 1 === high;
   return {
     completions: low + 1,
-    isMost,
+    isMaximal: isMost,
     until: returns[low] ?? -Infinity,
     next: returns[high]!,
     order,
@@ -94,7 +94,7 @@ export function longestValidPrefix(
  */
 export function pendingEffectsAreUnchanged<S, I, O>(
   model: Model<S, I, O>,
-  { given: { operations }, kindOf, to, call, return: end, states }: History<S, I, O>,
+  { givenOperations: { operations }, kindOf, to, call, return: end, states }: History<S, I, O>,
   until: number,
 ): boolean {
   const equal = model.equal?.bind(model) ?? Object.is;
@@ -113,7 +113,7 @@ export function pendingEffectsAreUnchanged<S, I, O>(
 }
 
 /** Returns the finite return times in ascending order. Those of a recording are usually already sorted. */
-function returnsOf({ return: end }: ReturnTimes): Float64Array {
+function sortedReturnTimes({ return: end }: ReturnTimes): Float64Array {
   const returns = new Float64Array(end.length);
   let count = 0;
   let last = -Infinity;

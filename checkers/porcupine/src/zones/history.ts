@@ -18,7 +18,7 @@ export interface Undecided {
 export interface History<S, I, O> extends Columns {
   /** Number of leading operations to consider. The remaining operations are called after the end of the prefix. */
   readonly count: number;
-  readonly given: PartitionOperations<I, O>;
+  readonly givenOperations: PartitionOperations<I, O>;
   /** The complete state table. No more states are added. */
   readonly states: StateTable<S>;
   readonly initial: number;
@@ -75,7 +75,7 @@ export function historyFromRows<S, I, O>(
   // reads the object would be recompiled each time.
   return {
     count: length,
-    given,
+    givenOperations: given,
     kindOf,
     from,
     to,
@@ -93,8 +93,8 @@ export function prefixUntil<S, I, O>(history: History<S, I, O>, until: number): 
   const { call } = history;
   let { count } = history;
   while (count > 0 && call[count - 1]! > until) count--;
-  const { given, kindOf, from, to, return: end, states, initial, appends, scratch } = history;
-  return { count, given, kindOf, from, to, call, return: end, states, initial, appends, scratch };
+  const { givenOperations, kindOf, from, to, return: end, states, initial, appends, scratch } = history;
+  return { count, givenOperations, kindOf, from, to, call, return: end, states, initial, appends, scratch };
 }
 
 export function wrongHintReason({ id }: Operation): string {

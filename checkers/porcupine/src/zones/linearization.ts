@@ -20,16 +20,16 @@ export function rowLinearizationOf(
   { versions, evidence, history: { scratch } }: OrderedPartition,
   { versions: inOrder, slotOf }: Slots,
 ): Int32Array {
-  const { maker } = versions;
+  const { producer } = versions;
   const { versionOf } = evidence;
   const slots = inOrder.length;
-  const slotOfVersion = scratch.int32(maker.length);
+  const slotOfVersion = scratch.int32(producer.length);
   for (let slot = 0; slot < slots; slot++) slotOfVersion[inOrder[slot]!] = slot;
   // The operations that produce a state are counted separately: every state except the initial one has exactly one.
   const slotOfOther = (i: number): number => {
     const version = versionOf[i]!;
     if (version === NONE) return slotOf[i]!;
-    return maker[version] === i ? NONE : slotOfVersion[version]!;
+    return producer[version] === i ? NONE : slotOfVersion[version]!;
   };
   const start = scratch.int32(slots + 1);
   for (let slot = 1; slot < slots; slot++) start[slot + 1] = 1;
@@ -39,7 +39,7 @@ export function rowLinearizationOf(
   }
   for (let slot = 0; slot < slots; slot++) start[slot + 1]! += start[slot]!;
   const order = new Int32Array(start[slots]!);
-  for (let slot = 1; slot < slots; slot++) order[start[slot]!++] = maker[inOrder[slot]!]!;
+  for (let slot = 1; slot < slots; slot++) order[start[slot]!++] = producer[inOrder[slot]!]!;
   for (let i = 0; i < versionOf.length; i++) {
     const slot = slotOfOther(i);
     if (slot !== NONE) order[start[slot]!++] = i;

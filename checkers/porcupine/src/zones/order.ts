@@ -16,10 +16,10 @@ export interface Order {
   /** All blocks but the initial one. */
   readonly blocks: Int32Array;
   /** The latest time at which each block can begin, given that all later blocks begin at their latest times. */
-  readonly due: Float64Array;
+  readonly latestStarts: Float64Array;
 }
 
-export function orderOf(blocks: Blocks, scratch: Scratch): Order | Violation {
+export function orderBlocks(blocks: Blocks, scratch: Scratch): Order | Violation {
   const { first, last } = blocks;
   const count = first.length;
   const isForward = (b: number): boolean => first[b]! < last[b]!;
@@ -46,7 +46,7 @@ export function orderOf(blocks: Blocks, scratch: Scratch): Order | Violation {
       covering = b;
     }
   }
-  return { blocks: ascending, due };
+  return { blocks: ascending, latestStarts: due };
 }
 
 /** Puts forward blocks before backward blocks with the same end time, because such a backward block is not inside. */

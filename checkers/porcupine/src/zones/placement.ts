@@ -42,13 +42,14 @@ export function placeOperations<S, I, O>(known: PartitionFacts<S, I, O>, budget:
   }
   const sweep = new PlacementSweep(known, budget);
   if (sweep.run(lookers.subarray(0, looking))) return rowLinearizationOf(known, sweep.slots);
-  const wrong = sweep.stuck === NONE ? undefined : provenWithoutLaterWrite(known, sweep.stuck);
+  const wrong =
+    sweep.firstUnplacedCas === NONE ? undefined : provenWithoutLaterWrite(known, sweep.firstUnplacedCas);
   return wrong ?? undecided('a failed cas has no valid position in this order');
 }
 
 class PlacementSweep<S, I, O> {
   /** The first failed compare-and-set for which no position in the linearization was found. */
-  stuck = NONE;
+  firstUnplacedCas = NONE;
   readonly slots: Slots;
   readonly #facts: PartitionFacts<S, I, O>;
   readonly #budget: Budget;
@@ -60,7 +61,8 @@ class PlacementSweep<S, I, O> {
   #byText: Map<string, number> | undefined;
   #state: number;
   /**
-   * By version: the latest time at which it can begin. For the first version of a block, `order.due` is used instead.
+   * By version: the latest time at which it can begin. For the first version of a block, `order.latestStarts` is used
+   * instead.
    */
   readonly #deadlineByVersion: Float64Array;
   /** Whether each block has begun. */
@@ -82,7 +84,7 @@ class PlacementSweep<S, I, O> {
     const { history, versions, blocks } = known;
     this.slots = new Slots(history, blocks, versions);
     this.#state = history.initial;
-    this.#deadlineByVersion = history.scratch.float64(versions.maker.length);
+    this.#deadlineByVersion = history.scratch.float64(versions.producer.length);
     this.#hasBlockBegun = history.scratch.uint8(blocks.root.length);
     this.#schedule(0);
   }
@@ -105,7 +107,7 @@ class PlacementSweep<S, I, O> {
       }
       if (!this.#advanceTo(end[looker]!, true)) return false;
       if (this.slots.slotOf[looker] !== NONE || this.#forceStateChange(looker)) continue;
-      this.stuck = looker;
+      this.firstUnplacedCas = looker;
       return false;
     }
     return this.#advanceTo(Infinity, true);
@@ -144,7 +146,7 @@ class PlacementSweep<S, I, O> {
       const block = this.#position < order.blocks.length ? order.blocks[this.#position]! : NONE;
       const next = blocks.next[this.#version]!;
       if (block === NONE && next === NONE) return true;
-      const blockDue = block === NONE ? Infinity : order.due[block]!;
+      const blockDue = block === NONE ? Infinity : order.latestStarts[block]!;
       const nextDue = next === NONE ? Infinity : this.#deadlineByVersion[next]!;
       const due = Math.min(blockDue, nextDue);
       if (due > time || (due === time && !inclusive)) return true;
@@ -174,7 +176,7 @@ class PlacementSweep<S, I, O> {
     const now = history.return[looker]!;
     const next = blocks.next[this.#version]!;
     if (next !== NONE) {
-      if (history.call[versions.maker[next]!]! > now) return false;
+      if (history.call[versions.producer[next]!]! > now) return false;
       this.#enterVersion(next);
     } else if (this.#earliestEnd() > now) return false;
     else {
@@ -208,10 +210,13 @@ class PlacementSweep<S, I, O> {
       const block = order.blocks[i]!;
       if (this.#hasBlockBegun[block]) continue;
       if (first === NONE) first = block;
-      if (history.call[versions.maker[blocks.root[block]!]!]! > now) continue;
+      if (history.call[versions.producer[blocks.root[block]!]!]! > now) continue;
       const isOver = blocks.last[block]! <= now;
       // The next block in the order may always begin early, because all other blocks can begin after it.
-      if (isOver || (found === NONE && (block === first || blocks.last[block]! <= order.due[first]!)))
+      if (
+        isOver ||
+        (found === NONE && (block === first || blocks.last[block]! <= order.latestStarts[first]!))
+      )
         found = block;
       if (isOver) break;
     }
@@ -253,7 +258,7 @@ class PlacementSweep<S, I, O> {
 
   #enterUnseen(operation: number): void {
     this.#block = NONE;
-    this.#enterVersion(this.#facts.versions.own[operation]!);
+    this.#enterVersion(this.#facts.versions.versionByOperation[operation]!);
   }
 
   #enterVersion(version: number): void {
@@ -262,9 +267,9 @@ class PlacementSweep<S, I, O> {
   }
 
   #markCurrent(version: number): void {
-    const { state, maker, own } = this.#facts.versions;
-    const by = maker[version]!;
-    const unseen = this.#facts.history.kindOf[by] === UPDATE && own[by] === version;
+    const { state, producer, versionByOperation } = this.#facts.versions;
+    const by = producer[version]!;
+    const unseen = this.#facts.history.kindOf[by] === UPDATE && versionByOperation[by] === version;
     this.#text = unseen ? this.#currentText() + this.#facts.history.appends.get(by)! : undefined;
     this.#version = version;
     this.#state = this.#text === undefined ? state[version]! : (this.#stateOf(this.#text) ?? NONE);
@@ -284,7 +289,7 @@ class PlacementSweep<S, I, O> {
     const appended: string[] = [];
     let version = this.#version;
     for (; versions.state[version] === NONE; version = versions.parent[version]!)
-      appended.push(history.appends.get(versions.maker[version]!)!);
+      appended.push(history.appends.get(versions.producer[version]!)!);
     return model.text!(history.states.get(versions.state[version]!))! + appended.reverse().join('');
   }
 

@@ -14,9 +14,9 @@ import { Random } from '../testing/random.ts';
 import { simulate, type KvOperation, type SimulationSettings } from '../testing/simulate.ts';
 import { verifyWitness } from '../verify.ts';
 import { zones } from './zones.ts';
-import { draws } from '../testing/draws.ts';
+import { caseCount } from '../testing/draws.ts';
 
-const RUNS = Number(process.env['ZONES_RUNS'] ?? draws(300));
+const RUNS = Number(process.env['ZONES_RUNS'] ?? caseCount(300));
 /** The time limit of the `jit` search, which may take exponential time on histories that are easy for `zones`. */
 const JIT_TIMEOUT_MS = 2000;
 

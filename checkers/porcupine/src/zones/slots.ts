@@ -39,12 +39,12 @@ export class Slots {
   constructor(
     history: Pick<History<unknown, unknown, unknown>, 'count' | 'call' | 'return' | 'from' | 'scratch'>,
     blocks: Pick<Blocks, 'first' | 'last'>,
-    { state, maker }: Pick<Versions, 'state' | 'maker'>,
+    { state, producer }: Pick<Versions, 'state' | 'producer'>,
   ) {
     this.#history = history;
     this.#blocks = blocks;
     this.#stateOf = state;
-    this.#producerBySlot = maker;
+    this.#producerBySlot = producer;
     this.slotOf = history.scratch.int32(history.count, NONE);
     this.#previousObserver = history.scratch.int32(history.count, NONE);
   }

@@ -21,7 +21,7 @@ const REPEATED_VALUES_REASON = 'a few values are written repeatedly';
 
 export interface Versions {
   /** The operation that produces each version, or `NONE` for the initial version. */
-  readonly maker: Int32Array;
+  readonly producer: Int32Array;
   /**
    * For each version, the version that its cas or append found (`NO_PRODUCER` if impossible, `SEVERAL_PRODUCERS` if ambiguous), or
    * `NONE` if the version does not depend on the previous state.
@@ -30,9 +30,9 @@ export interface Versions {
   /** The state of each version, or `NONE` for an append result that is never observed. */
   readonly state: Int32Array;
   /** For each observed state, its version if unique. Otherwise `NO_PRODUCER` or `SEVERAL_PRODUCERS`. */
-  readonly made: Int32Array;
+  readonly versionByState: Int32Array;
   /** The version of the object that each operation creates. An append uses this entry only if nothing reads its result. */
-  readonly own: Int32Array;
+  readonly versionByOperation: Int32Array;
 }
 
 export function versionsOf<S, I, O>(
@@ -65,7 +65,7 @@ export function versionsOf<S, I, O>(
   const maker = makers.subarray(0, count);
   const state = leads.subarray(0, count);
   const parent = scratch.int32(count, NONE);
-  const versions = { maker, parent, state, made, own };
+  const versions = { producer: maker, parent, state, versionByState: made, versionByOperation: own };
   const all = appends.size === 0 ? versions : withAppendVersions(model, history, versions, budget);
   if ('why' in all) return all;
   for (let v = 1; v < count; v++) {
@@ -79,13 +79,13 @@ export function versionsOf<S, I, O>(
 function withAppendVersions<S, I, O>(
   model: Model<S, I, O>,
   history: History<S, I, O>,
-  { maker, parent, state, made, own }: Versions,
+  { producer, parent, state, versionByState, versionByOperation }: Versions,
   budget: Budget,
 ): Versions | Undecided {
   const { from, states, appends } = history;
-  const bases = baseStrings(model, history, made);
+  const bases = baseStrings(model, history, versionByState);
   if ('why' in bases) return bases;
-  const makers = [...maker];
+  const makers = [...producer];
   const parents = [...parent];
   const all = [...state];
   const newVersion = (append: number, before: number): number => {
@@ -97,15 +97,15 @@ function withAppendVersions<S, I, O>(
   for (const observed of new Set(from)) {
     if (observed === NONE) continue;
     const version = texts.producerOf(model.text!(states.get(observed))!);
-    made[observed] = version;
+    versionByState[observed] = version;
     if (version >= 0) all[version] = observed;
   }
   return {
-    maker: Int32Array.from(makers),
+    producer: Int32Array.from(makers),
     parent: Int32Array.from(parents),
     state: Int32Array.from(all),
-    made,
-    own,
+    versionByState,
+    versionByOperation,
   };
 }
 

@@ -14,9 +14,9 @@ import { Random } from '../testing/random.ts';
 import { smallHistory, type OperationWeights } from '../testing/small-histories.ts';
 import { verifyWitness } from '../verify.ts';
 import { zones } from './zones.ts';
-import { draws } from '../testing/draws.ts';
+import { caseCount } from '../testing/draws.ts';
 
-const RUNS = Number(process.env['ZONES_RUNS'] ?? draws(30_000, 1000));
+const RUNS = Number(process.env['ZONES_RUNS'] ?? caseCount(30_000, 1000));
 
 interface Tally {
   valid: number;

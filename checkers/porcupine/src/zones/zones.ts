@@ -10,12 +10,12 @@
 import { LazyLinearization, type Algorithm, type AlgorithmResult, type Progress } from '../algorithm.ts';
 import { OutOfBudget, type Budget } from '../budget.ts';
 import type { PartitionOperations, Model } from '../model.ts';
-import { blocksOf } from './blocks.ts';
-import { evidenceOf } from './evidence.ts';
+import { buildBlocks } from './blocks.ts';
+import { collectEvidence } from './evidence.ts';
 import { longestValidPrefix, pendingEffectsAreUnchanged, type PrefixResult } from './first-violation.ts';
 import { prefixUntil, toNumberedHistory, undecided, type History, type Undecided } from './history.ts';
 import { NONE } from '../kinds.ts';
-import { orderOf } from './order.ts';
+import { orderBlocks } from './order.ts';
 import { placeOperations } from './placement.ts';
 import { versionsOf, type Versions } from './versions.ts';
 
@@ -64,7 +64,7 @@ class Zones<S, I, O> implements Algorithm {
     if (!('suspects' in decision)) return this.#validResult(history, decision);
     this.#explainedProgress = () => {
       if (scratch.generation !== lease) return NO_PROGRESS;
-      const { completions, isMost, until, next, order, violation } = longestValidPrefix(
+      const { completions, isMaximal, until, next, order, violation } = longestValidPrefix(
         history,
         decision,
         decide,
@@ -72,7 +72,7 @@ class Zones<S, I, O> implements Algorithm {
       if (!pendingEffectsAreUnchanged(this.#model, history, until)) return NO_PROGRESS;
       const isCertain = violation !== undefined && pendingEffectsAreUnchanged(this.#model, history, next);
       const suspects = isCertain && { suspects: idsOf(history, new Set(violation.suspects)) };
-      return { explained: completions, isMost, longest: idsOf(history, order), ...suspects };
+      return { explained: completions, isMaximal, longest: idsOf(history, order), ...suspects };
     };
     return {
       kind: 'invalid',
@@ -95,7 +95,7 @@ class Zones<S, I, O> implements Algorithm {
     // The fast verifier (`verify-rows.ts`) needs the original operation order, and cannot handle appends.
     const isRead =
       this.#readHistory !== undefined &&
-      history.given === this.#givenOperations &&
+      history.givenOperations === this.#givenOperations &&
       history.appends.size === 0;
     const course = isRead ? { order, columns: history, initial: history.initial } : undefined;
     return new LazyLinearization(() => idsOf(history, order), course);
@@ -103,13 +103,13 @@ class Zones<S, I, O> implements Algorithm {
 
   #decidePrefix(whole: History<S, I, O>, versions: Versions, until: number): PrefixResult {
     const history = prefixUntil(whole, until);
-    const evidence = evidenceOf(history, versions, until, this.#budget);
+    const evidence = collectEvidence(history, versions, until, this.#budget);
     if ('suspects' in evidence) return evidence;
-    const blocks = blocksOf(history, versions, evidence, until, this.#budget);
+    const blocks = buildBlocks(history, versions, evidence, until, this.#budget);
     if ('suspects' in blocks) return blocks;
-    const order = orderOf(blocks, history.scratch);
+    const order = orderBlocks(blocks, history.scratch);
     if ('suspects' in order) return order;
-    if (evidence.doubt !== undefined) return undecided(evidence.doubt);
+    if (evidence.undecidedReason !== undefined) return undecided(evidence.undecidedReason);
     return placeOperations(
       { model: this.#model, history, versions, evidence, blocks, order, until },
       this.#budget,
@@ -119,7 +119,7 @@ class Zones<S, I, O> implements Algorithm {
 
 /** Converts positions to ids, skipping `NONE` (such as the producer of the initial version). */
 function idsOf(
-  { given: { operations } }: Pick<History<unknown, unknown, unknown>, 'given'>,
+  { givenOperations: { operations } }: Pick<History<unknown, unknown, unknown>, 'givenOperations'>,
   some: Iterable<number>,
 ): number[] {
   const found: number[] = [];

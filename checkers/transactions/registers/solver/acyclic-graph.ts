@@ -154,7 +154,7 @@ function addEdge({ last, previous, ends }: Adjacency, node: number, end: number)
 }
 
 function adjacenciesOf(graph: Graph): readonly [forward: Adjacency, backward: Adjacency] {
-  const rows = graph.rows();
+  const rows = graph.edgeOffsets();
   const targets = new Int32Array(graph.edges);
   const sources = new Int32Array(graph.edges);
   const backRows = new Int32Array(graph.nodes + 1);

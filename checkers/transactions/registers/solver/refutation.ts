@@ -45,7 +45,7 @@ export function verifyRefutation<C extends Choice>(
 
 /** Splits a cycle at its assumed edges. Returns undefined if an edge is neither assumed nor in the graph. */
 function pathsOf(graph: Graph, cycle: readonly number[], assumed: readonly number[]): number[][] | undefined {
-  const rows = graph.rows();
+  const rows = graph.edgeOffsets();
   const paths: number[][] = [[]];
   for (const [at, from] of cycle.entries()) {
     const to = cycle[(at + 1) % cycle.length]!;

@@ -50,7 +50,7 @@ export function designOf(services: readonly Service[], preferred: readonly strin
   const needed = parts
     .filter((part) => !kept.includes(part) && !isAuxiliary(part))
     .map(({ service }) => service);
-  const rivals = system.rivals.map((group) => namesOf(group.services)).join('; ');
+  const rivals = system.alternatives.map((group) => namesOf(group.services)).join('; ');
   return {
     title: client.title ?? titleOf(system),
     signs: system.signs,

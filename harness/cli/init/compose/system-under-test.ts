@@ -14,7 +14,7 @@ export interface SystemUnderTest extends ServiceGroup {
   /** The servers of other groups that the system needs, such as ZooKeeper for Kafka. */
   readonly supporting: readonly Service[];
   /** Other groups that could as well be meant. */
-  readonly rivals: readonly ServiceGroup[];
+  readonly alternatives: readonly ServiceGroup[];
 }
 
 /** `preferred` are the services that the user has named. Returns undefined if no service keeps running. */
@@ -70,7 +70,7 @@ export function systemUnderTest(
   return {
     ...chosen,
     supporting: supporting.flatMap(({ services }) => services),
-    rivals: others.filter(isRival),
+    alternatives: others.filter(isRival),
   };
 }
 

@@ -16,7 +16,7 @@ const TESTER_IMPORT = 'tester "tester1"';
 const MAX_RAFT_STATE = 1000;
 
 /** Returns Go code that runs the template's key-value service on the lab's Raft. `applyPackage` declares `ApplyMsg`. */
-const onRaft = (applyPackage: string): Pick<LabWiring, 'server' | 'clerk'> => ({
+const raftServiceWiring = (applyPackage: string): Pick<LabWiring, 'server' | 'clerk'> => ({
   server: [
     `applyCh := make(chan ${applyPackage}.ApplyMsg)`,
     'rf := lab.Make(ends, me, persister, applyCh)',
@@ -52,9 +52,9 @@ const wiringByService = ({ hasTesterClient }: Layout): { readonly [service in La
   raft1: {
     imports: ['"raftapi"', '"raftkv"', TESTER_IMPORT],
     persister: 'tester.MakePersister()',
-    ...onRaft('raftapi'),
+    ...raftServiceWiring('raftapi'),
   },
-  raft: { imports: ['"raftkv"'], persister: 'lab.MakePersister()', ...onRaft('lab') },
+  raft: { imports: ['"raftkv"'], persister: 'lab.MakePersister()', ...raftServiceWiring('lab') },
   kvsrv1: {
     imports: [TESTER_IMPORT],
     persister: 'tester.MakePersister()',

@@ -4,7 +4,7 @@
  * that was never synced is empty after a power loss.
  */
 import type { Losses } from '../../../../nemesis/host.ts';
-import { stream } from '../../../../nemesis/random.ts';
+import { randomStream } from '../../../../nemesis/random.ts';
 import type { Inode, Inodes } from './inodes.ts';
 import type { Journal } from './journal.ts';
 import { survivingPageSelector, type UndoneChanges } from './losses.ts';
@@ -60,7 +60,7 @@ export class Durability {
   /** Simulates a power loss, and returns what it undid. */
   losePower(loses: Losses, seed: number): UndoneChanges {
     const inodes = this.#inodes;
-    const random = stream(seed, 'power-loss');
+    const random = randomStream(seed, 'power-loss');
     const survivors = survivingPageSelector(loses, random);
     const { earliest, latest, undo } = this.names.chooseLoss(loses, random);
     const cut =

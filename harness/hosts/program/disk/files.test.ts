@@ -11,7 +11,7 @@ import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
 import { Files } from './files.ts';
 import { ROOT_INODE } from './inodes.ts';
-import { draws } from '../../../../testing/same-draws.ts';
+import { caseCount } from '../../../../testing/same-draws.ts';
 
 let root: string;
 beforeEach(() => (root = mkdtempSync(join(tmpdir(), 'faultline-files-'))));
@@ -170,7 +170,7 @@ describe('after a power loss', () => {
         checkAgainstModel(steps, folder);
         rmSync(folder, { recursive: true });
       }),
-      { numRuns: draws(400) },
+      { numRuns: caseCount(400) },
     );
   });
 });

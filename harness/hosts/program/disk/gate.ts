@@ -80,7 +80,7 @@ export class OperationGate {
   /** Reports that an operation is about to start or has succeeded. Calls `proceed` now, or after the hold. */
   onOperation(when: Moment['when'], operation: FileOperation, proceed: Continuation): void {
     if (when === 'before') this.#tracer.add(operation, this.#time.now() - this.#traceStartTime);
-    const reached = [...this.#watches].filter(([, { matcher }]) => matcher.see(when, operation));
+    const reached = [...this.#watches].filter(([, { matcher }]) => matcher.observe(when, operation));
     if (reached.length === 0) return proceed(false);
     for (const [id, { resolve }] of reached) {
       this.#watches.delete(id);

@@ -54,7 +54,7 @@ export function isEnabled(service: Service, ...names: readonly string[]): boolea
 }
 
 /** Returns a reference to the first of the settings that has a value, for `login.password`. */
-export function referenceTo(service: Service, ...names: readonly string[]): string | undefined {
+export function settingReference(service: Service, ...names: readonly string[]): string | undefined {
   const name = names.find((one) => findSetting(service, one));
   return name && `\${${service.name}:${name}}`;
 }
@@ -150,7 +150,7 @@ export function tlsEdit(isUsed: boolean): OptionalRemark {
 }
 
 /** Asks for a job if nothing in the project forms the cluster. */
-export function formingEdit(isFormed: boolean, what: string, command: string): OptionalRemark {
+export function clusterFormationEdit(isFormed: boolean, what: string, command: string): OptionalRemark {
   return (
     !isFormed &&
     `edit the compose file or an override: no service visibly ${what}; add one that runs \`${command}\`, and list it in \`jobs\``

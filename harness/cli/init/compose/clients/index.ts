@@ -6,12 +6,12 @@ import type { ProductName } from '../products.ts';
 import { sizeOf, type ServiceGroup } from '../system-under-test.ts';
 import {
   firstSetting,
-  formingEdit,
+  clusterFormationEdit,
   anyServiceMentions,
   namesOf,
   portsFor,
   primaryOf,
-  referenceTo,
+  settingReference,
   tlsEdit,
   type ClientChooser,
   type ClientChoice,
@@ -28,7 +28,7 @@ const etcdClient: ClientChooser = (members) => {
     'ETCD_ADVERTISE_CLIENT_URLS',
   ];
   const { port, guess } = portsFor(members, 2379, ...urls);
-  const password = referenceTo(members[0]!, 'ETCD_ROOT_PASSWORD');
+  const password = settingReference(members[0]!, 'ETCD_ROOT_PASSWORD');
   const peers = [
     'initial-cluster',
     'ETCD_INITIAL_CLUSTER',
@@ -73,7 +73,7 @@ const mongodbClient: ClientChooser = (members, all) => {
   const to = routers.length > 0 ? routers : set === undefined ? [alone.primary] : ofSet;
   const { port, guess } = portsFor(to, 27_017, 'port', 'net.port', 'MONGODB_PORT_NUMBER');
   const passwords = ['MONGO_INITDB_ROOT_PASSWORD', 'MONGODB_INITDB_ROOT_PASSWORD', 'MONGODB_ROOT_PASSWORD'];
-  const owner = [...to, ...members].find((one) => referenceTo(one, ...passwords));
+  const owner = [...to, ...members].find((one) => settingReference(one, ...passwords));
   const user =
     owner &&
     firstSetting(owner, 'MONGO_INITDB_ROOT_USERNAME', 'MONGODB_INITDB_ROOT_USERNAME', 'MONGODB_ROOT_USER');
@@ -91,7 +91,7 @@ const mongodbClient: ClientChooser = (members, all) => {
     client: { port },
     // Weaker concerns allow stale reads and lost writes.
     ...(set !== undefined && { options: { readConcern: 'linearizable', writeConcern: 'majority' } }),
-    login: owner && { user: user ?? 'root', password: referenceTo(owner, ...passwords) },
+    login: owner && { user: user ?? 'root', password: settingReference(owner, ...passwords) },
     library: 'mongodb@6',
     guesses: [
       guess,
@@ -104,7 +104,7 @@ const mongodbClient: ClientChooser = (members, all) => {
         'check `login`: the service requires a user, but the compose file shows none',
     ],
     edits: [
-      formingEdit(
+      clusterFormationEdit(
         isFormed,
         'initiates the replica set',
         routers.length > 0 ? 'rs.initiate() and sh.addShard()' : 'rs.initiate()',
@@ -123,7 +123,7 @@ const rabbitmqClient: ClientChooser = (members, all) => {
     'RABBITMQ_NODE_PORT',
     'RABBITMQ_NODE_PORT_NUMBER',
   );
-  const password = referenceTo(first, 'RABBITMQ_DEFAULT_PASS', 'RABBITMQ_PASSWORD', 'default_pass');
+  const password = settingReference(first, 'RABBITMQ_DEFAULT_PASS', 'RABBITMQ_PASSWORD', 'default_pass');
   const user = firstSetting(first, 'RABBITMQ_DEFAULT_USER', 'RABBITMQ_USERNAME', 'default_user') ?? 'guest';
   const isCluster =
     anyServiceMentions(all, /join_cluster|cluster_formation|cluster_nodes/) ||

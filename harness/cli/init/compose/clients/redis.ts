@@ -5,13 +5,13 @@ import { commandsOf, imageNamesOf } from '../commands.ts';
 import { portsOf } from '../roles.ts';
 import {
   firstSetting,
-  formingEdit,
+  clusterFormationEdit,
   hasHiddenConfiguration,
   isEnabled,
   anyServiceMentions,
   portsFor,
   primaryOf,
-  referenceTo,
+  settingReference,
   tlsEdit,
   type ClientChooser,
   type ClientChoice,
@@ -37,7 +37,10 @@ export const redisClient: ClientChooser = (members, all) => {
       ...base,
       name: 'redis-cluster',
       title: 'Redis Cluster',
-      edits: [...base.edits, formingEdit(isFormed, 'creates the cluster', 'redis-cli --cluster create')],
+      edits: [
+        ...base.edits,
+        clusterFormationEdit(isFormed, 'creates the cluster', 'redis-cli --cluster create'),
+      ],
       notes: [FAILOVER_NOTE],
     };
   }
@@ -81,7 +84,11 @@ function connectionTo(servers: readonly Service[]) {
     ...(isTls ? ['tls-port'] : ['port', ...(readsVariables ? bitnamiVariables('PORT_NUMBER', 'PORT') : [])]),
   );
 
-  const password = referenceTo(first, 'requirepass', ...(readsVariables ? bitnamiVariables('PASSWORD') : []));
+  const password = settingReference(
+    first,
+    'requirepass',
+    ...(readsVariables ? bitnamiVariables('PASSWORD') : []),
+  );
   const isHidden =
     password === undefined && (firstSetting(first, 'aclfile') !== undefined || hasHiddenConfiguration(first));
   return {

@@ -5,12 +5,12 @@ import { commandsOf, imageNamesOf } from '../commands.ts';
 import { sizeOf } from '../system-under-test.ts';
 import {
   firstSetting,
-  formingEdit,
+  clusterFormationEdit,
   isEnabled,
   anyServiceMentions,
   portsFor,
   primaryOf,
-  referenceTo,
+  settingReference,
   type ClientChooser,
   type ClientChoice,
   type Login,
@@ -51,7 +51,7 @@ export const postgresClient: ClientChooser = (members) => {
     'postgresql.listen',
   );
   const superuser = 'postgresql.authentication.superuser';
-  const adminPassword = referenceTo(
+  const adminPassword = settingReference(
     primary,
     'PATRONI_SUPERUSER_PASSWORD',
     'PGPASSWORD_SUPERUSER',
@@ -67,7 +67,7 @@ export const postgresClient: ClientChooser = (members) => {
   const owner =
     adminPassword === undefined ? firstSetting(primary, 'POSTGRES_USER', 'POSTGRESQL_USERNAME') : undefined;
   const user = admin ?? owner ?? 'postgres';
-  const password = adminPassword ?? referenceTo(primary, 'POSTGRES_PASSWORD', 'POSTGRESQL_PASSWORD');
+  const password = adminPassword ?? settingReference(primary, 'POSTGRES_PASSWORD', 'POSTGRESQL_PASSWORD');
   const isOpen =
     firstSetting(primary, 'POSTGRES_HOST_AUTH_METHOD') === 'trust' ||
     isEnabled(primary, 'ALLOW_EMPTY_PASSWORD');
@@ -124,12 +124,12 @@ export const mysqlClient: ClientChooser = (members, all) => {
     login,
     library: 'mysql2',
     guesses: [to !== members && guess, ports.guess, loginGuess],
-    edits: [isGroup && formingEdit(isStarted, 'starts the group', 'START GROUP_REPLICATION')],
+    edits: [isGroup && clusterFormationEdit(isStarted, 'starts the group', 'START GROUP_REPLICATION')],
   };
 };
 
 function mysqlLogin(service: Service): { readonly login: Login; readonly guess?: OptionalRemark } {
-  const root = referenceTo(service, 'MYSQL_ROOT_PASSWORD', 'MARIADB_ROOT_PASSWORD');
+  const root = settingReference(service, 'MYSQL_ROOT_PASSWORD', 'MARIADB_ROOT_PASSWORD');
   const isOpen = [
     'MYSQL_ALLOW_EMPTY_PASSWORD',
     'MARIADB_ALLOW_EMPTY_ROOT_PASSWORD',
@@ -143,7 +143,7 @@ function mysqlLogin(service: Service): { readonly login: Login; readonly guess?:
   if (hasRoot && host === '%') return { login: { user: 'root', password: root } };
   const user = firstSetting(service, 'MYSQL_USER', 'MARIADB_USER');
   if (user !== undefined)
-    return { login: { user, password: referenceTo(service, 'MYSQL_PASSWORD', 'MARIADB_PASSWORD') } };
+    return { login: { user, password: settingReference(service, 'MYSQL_PASSWORD', 'MARIADB_PASSWORD') } };
   return hasRoot
     ? {
         login: { user: 'root', password: root },
@@ -190,7 +190,7 @@ export const cockroachClient: ClientChooser = (members, all) => {
     edits: [
       isSecure &&
         "edit `system`: the service requires TLS, so add `tls` with the authority's `ca` and root's `cert` and `key`",
-      formingEdit(isFormed, 'initializes the cluster', 'cockroach init'),
+      clusterFormationEdit(isFormed, 'initializes the cluster', 'cockroach init'),
     ],
   };
 };
@@ -206,7 +206,7 @@ export const yugabyteClient: ClientChooser = (members) => {
     client: { sql: 'postgres', port: port ?? 5433, database: 'yugabyte', isolation: 'serializable' },
     login: {
       user: firstSetting(to[0]!, 'YSQL_USER') ?? 'yugabyte',
-      password: referenceTo(to[0]!, 'YSQL_PASSWORD'),
+      password: settingReference(to[0]!, 'YSQL_PASSWORD'),
     },
     library: 'pg',
     guesses: [guess],

@@ -1,9 +1,9 @@
 import { expect, test } from 'vitest';
-import { randomOf } from '../../../../../nemesis/random.ts';
+import { createRandom } from '../../../../../nemesis/random.ts';
 import { DeadlineHeap, type HeapElement } from './deadline-heap.ts';
 
 test('the heap returns the earliest deadline after any sequence of additions and removals', () => {
-  const random = randomOf(1);
+  const random = createRandom(1);
   const heap = new DeadlineHeap<HeapElement>();
   const items: HeapElement[] = [];
   for (let round = 0; round < 3000; round++) {

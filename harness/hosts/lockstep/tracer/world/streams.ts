@@ -1,6 +1,6 @@
 /** The random streams of a run. Each kind of decision has its own, so that adding one does not shift the others. */
 import type { Branching } from '../../../../../nemesis/branching.ts';
-import { randomOf, subSeed, type Random } from '../../../../../nemesis/random.ts';
+import { createRandom, subSeed, type Random } from '../../../../../nemesis/random.ts';
 
 /** To add a stream, add its name here. Each process also has a stream of random bytes (`Process.random`). */
 const STREAM_NAMES = [
@@ -22,6 +22,6 @@ export type Streams = Readonly<Record<(typeof STREAM_NAMES)[number], Random>>;
 
 export function createRandomStreams(seed: number, branching: Branching | undefined): Streams {
   return Object.fromEntries(
-    STREAM_NAMES.map((name) => [name, randomOf(subSeed(seed, name), branching)]),
+    STREAM_NAMES.map((name) => [name, createRandom(subSeed(seed, name), branching)]),
   ) as Streams;
 }

@@ -1,7 +1,7 @@
 /** Everything that the tracer simulates or controls. Handlers of system calls work on this state. */
 import { join } from 'node:path';
 import { branchingOf, type Branch, type Branching } from '../../../../../nemesis/branching.ts';
-import { randomOf, subSeed, type Random } from '../../../../../nemesis/random.ts';
+import { createRandom, subSeed, type Random } from '../../../../../nemesis/random.ts';
 import { BinaryCache } from '../../binaries/binary.ts';
 import type { HoldOptions } from '../../holds/hold.ts';
 import type { StepLog } from '../../step-log.ts';
@@ -94,7 +94,8 @@ export class World {
     this.processors.mount();
     this.fileStatus = new FileStatus(this.clock, startedAt);
     this.network = new Network(this.clock, this.timers, this.streams.links);
-    const bytesOf = (process: number): Random => randomOf(subSeed(seed, `bytes/${process}`), this.branching);
+    const bytesOf = (process: number): Random =>
+      createRandom(subSeed(seed, `bytes/${process}`), this.branching);
     this.threads = new Threads(stops, queue, bytesOf, {
       onThreadEnd: ({ process }) => this.futexes.wakeChanged(process),
       onProcessEnd: (process, status) => this.#processEnded(process, status),
