@@ -14,7 +14,7 @@ import {
 import { nemesisEntry } from '../../plan/index.ts';
 import { drawCatchUp, drawFaults, drawParameters, isRestart } from '../draw-faults.ts';
 import { faultEndTime } from './calm.ts';
-import { drawAtMoment } from './moment-faults.ts';
+import { drawAtFileOperations, drawAtMoment } from './moment-faults.ts';
 
 /** The mean time between the starts of faults in ms. A seed without one has a few faults at random times. */
 const FAULT_INTERVALS_MS = [undefined, 3000, 2000, 1500, 1000, 1000, 700] as const;
@@ -29,6 +29,8 @@ const FAMILY_PERCENTAGES: { readonly [family in FaultName]?: number } = {
 };
 const OTHER_SHARE = 40;
 const RESTART_SHARE = 60;
+/** The percentage of periodic crashes and power losses that wait for a file operation. */
+const AT_FILE_OPERATIONS_SHARE = 60;
 /** Families that have no effect on the one node of a cluster, other than on its clients. */
 const BETWEEN_NODES: readonly FaultName[] = ['partition', 'delay', 'packet'];
 /** Targets that leave no majority, so that nothing happens during the fault. */
@@ -104,6 +106,8 @@ function drawPeriodic(
 ): NemesisEntry {
   const window = faultEndTime(scene.time) - start;
   const every = Math.min(window, mean * logUniform(0.7, 1.5, random));
+  if (canInterruptFileOperations(fault, space) && chance(AT_FILE_OPERATIONS_SHARE, random))
+    return drawAtFileOperations(fault, every, space, scene, random);
   // Short faults break connections and lose messages. Long ones outlast election timeouts.
   const longest = every * pick([0.1, 0.65, 0.65, 0.65], random);
   const draw = (): DrawnFields =>
@@ -123,6 +127,11 @@ function drawPeriodic(
         ? '0s'
         : { min: formatRoundedDuration(longest / 5), max: formatRoundedDuration(longest) },
   });
+}
+
+/** A host that can cut the power sees file operations. A shutdown would let the node finish them. */
+function canInterruptFileOperations(fault: FaultName, { families }: FaultSpace): boolean {
+  return (fault === 'crash' || fault === 'power-loss') && families.includes('power-loss');
 }
 
 /** Sometimes takes one node away for long, so that it needs a snapshot while the other faults continue. */

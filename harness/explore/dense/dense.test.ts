@@ -1,6 +1,7 @@
 /** The default faults of a program. */
 import { expect, test } from 'vitest';
 import type { NemesisEntry } from '../../../nemesis/faults.ts';
+import { isFileMoment } from '../../../nemesis/moments/moment.ts';
 import { randomStream } from '../../../nemesis/random.ts';
 import { timeSlots } from '../../../nemesis/schedule.ts';
 import { formatProblems, type Plan } from '../../plan/index.ts';
@@ -55,12 +56,25 @@ test('generated seeds range from one fault to more than one a second, and all en
 });
 
 test('generated seeds include every kind of moment, constant jitter, bursts, startup faults and varied timeouts', () => {
-  expect(momentsOf(plans)).toBe('accept action connect reply role-change term-change transfer');
+  expect(momentsOf(plans)).toBe(
+    'accept action connect create remove rename reply role-change sync term-change transfer write',
+  );
   const constant = entriesOf(plans).filter(({ timing }) => timing.kind === 'always');
   expect(distinctText(constant.map(({ fault }) => fault))).toBe('delay packet');
   expect(plans.some(({ workload }) => (workload.burst?.rate ?? 0) >= 200)).toBe(true);
   expect(distinctText(plans.flatMap(({ startup = {} }) => Object.keys(startup)))).toBe('forming preparing');
   expect(distinctText(plans.map(({ workload }) => String(workload.opTimeout)))).toBe('1000 3000 400 6000');
+});
+
+test('periodic restarts wait for file operations only if the plan allows power losses', () => {
+  const faultsAtFiles = (some: readonly Plan[]): string =>
+    distinctText(
+      entriesOf(some).flatMap(({ fault, timing }) =>
+        timing.kind === 'moment' && isFileMoment(timing.moment) ? fault : [],
+      ),
+    );
+  expect(faultsAtFiles(plans)).toBe('crash power-loss');
+  expect(faultsAtFiles(plansOf(['explore.faults=[crash]'], 40))).toBe('');
 });
 
 test('every generated plan is valid, also on the host that it falls back to', { tags: ['deep'] }, () => {

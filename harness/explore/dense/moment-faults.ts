@@ -11,6 +11,18 @@ import {
 import { nemesisEntry } from '../../plan/index.ts';
 import { drawParameters, isRestart } from '../draw-faults.ts';
 
+/** Every durable program syncs, whereas some never rename or remove a file. */
+const INTERRUPTED_OPERATIONS = [
+  'sync',
+  'sync',
+  'sync',
+  'sync',
+  'write',
+  'create',
+  'rename',
+  'remove',
+] as const;
+
 interface FaultTrigger {
   /** The fields `on` and `after`. */
   readonly fields: DrawnFields;
@@ -62,6 +74,28 @@ export function drawAtMoment(
       every: formatRoundedDuration(logUniform(scene.time / 30, scene.time / 4, random)),
     }),
   ];
+}
+
+/**
+ * Returns a restart that recurs at a node's file operations, at most once in `every` ms. A node is idle at nearly all
+ * times, so a restart at a random time rarely interrupts a change of its files.
+ */
+export function drawAtFileOperations(
+  fault: FaultName,
+  every: number,
+  space: FaultSpace,
+  scene: RunDimensions,
+  random: Random,
+): NemesisEntry {
+  const before = pick(INTERRUPTED_OPERATIONS, random);
+  const isFrequent = before === 'sync' || before === 'write';
+  return nemesisEntry({
+    fault,
+    ...drawTriggeredParameters(fault, space, scene, random),
+    on: { before, nth: logUniformInteger(1, isFrequent ? 20 : 2, random) },
+    for: chance(30, random) ? '0s' : formatRoundedDuration(every * logUniform(0.1, 0.65, random)),
+    every: formatRoundedDuration(every),
+  });
 }
 
 /** Returns parameters with which a fault hits the node that has reached a moment or a mark. */
