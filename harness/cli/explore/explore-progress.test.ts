@@ -70,3 +70,7 @@ test('without a terminal, progress prints a line every five seconds', () => {
 test('the rates of a resumed campaign include the time before the interruption', () => {
   expect(createProgressView(false, 0, 90_000).at(10_000)).toMatch(/^1,234 seeds · 12\/s · 15 virtual s\/s/);
 });
+
+test('the speed of a campaign that is slower than real time is not rounded to zero', () => {
+  expect(createProgressView(false, 0, 4_990_000).at(10_000)).toContain('· 0.3 virtual s/s ·');
+});

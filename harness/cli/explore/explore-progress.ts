@@ -44,7 +44,7 @@ function progressText({ tally, coverage }: ExplorationResult, elapsed: number): 
     seedsPerSecond > 0 && seedsPerSecond < 1
       ? `${(60 * seedsPerSecond).toFixed(1)}/min`
       : `${seedsPerSecond.toFixed(seedsPerSecond < 10 ? 1 : 0)}/s`,
-    `${count(Math.round(virtualPerWall))} virtual s/s`,
+    `${virtualPerWall < 10 ? virtualPerWall.toFixed(1) : count(Math.round(virtualPerWall))} virtual s/s`,
     plural(invalid, 'violation'),
     ...(known > 0 ? [`${count(known)} known`] : []),
     `${count(unknown)} unknown`,
