@@ -2,6 +2,7 @@
 import { beforeAll, describe, expect, test } from 'vitest';
 import { FileTracer } from '../../../nemesis/moments/file-trace.ts';
 import { parseOperation, type Moment } from '../../../nemesis/moments/moment.ts';
+import { randomStream } from '../../../nemesis/random.ts';
 import type { RunCoverage } from '../../hosts/lockstep/coverage/run-coverage.ts';
 import { formatProblems, type Plan } from '../../plan/index.ts';
 import { resolvePlan } from '../../plan/resolve.ts';
@@ -12,7 +13,9 @@ import type { JudgedSeed } from '../outcome.ts';
 import type { Space } from '../space.ts';
 import { freshCandidate } from '../strategy.ts';
 import { buildSwarmSpace, type SwarmOptions } from '../swarm.ts';
-import type { Mutator } from './mutators/mutator.ts';
+import { Corpus } from './corpus.ts';
+import { AtFileOperation } from './mutators/at-file-operation.ts';
+import type { Mutator, Request } from './mutators/mutator.ts';
 import { Search } from './search.ts';
 
 const catalogue = { ...loaded, hosts: { ...loaded.hosts, lockstep: loaded.hosts['netns']! } };
@@ -125,6 +128,18 @@ describe('at-file-operation', () => {
       .filter(isRepetition)
       .map(({ nemesis }) => nemesis.at(-1)!);
     expect(added.map(({ timing }) => timing.until)).toEqual([7500, undefined, undefined]);
+  });
+
+  test('a sequence is tried from an earlier parent if the lineage of the latest has used up its seeds', () => {
+    const [mutator, space] = [new AtFileOperation(), spaceWith()];
+    const [earlier, latest] = [freshCandidate(space, 1), freshCandidate(space, 2)];
+    for (const candidate of [earlier, latest])
+      mutator.learn(outcomeWith(SNAPSHOT), { candidate, isRepeatable: true, start: 0 });
+    const parentWith = (hasRoom: Request['hasRoom']) =>
+      mutator.propose({ space, corpus: new Corpus(), hasRoom, seed: 3, source: 3, random: randomStream(3) })
+        ?.parent;
+    expect(parentWith(() => true)).toBe(latest);
+    expect(parentWith((parent) => parent !== latest)).toBe(earlier);
   });
 
   test('file operations after the end of the workload are no targets', () => {
@@ -248,6 +263,26 @@ test.each([
   const steered = late((plan) => (restarts(plan) ? lost : {}));
   expect(steered).toBeLessThan(late(() => ({})) / 2);
   expect(steered).toBeGreaterThan(0);
+});
+
+test('a mutator whose plans all lead to a repeated finding still gets its share of the seeds', () => {
+  const space = spaceWith();
+  const plain = freshCandidate(space, 1);
+  const mutatorWith = (name: string, nodes: number): Mutator => ({
+    name,
+    weight: 1,
+    propose: () => ({
+      candidate: { ...plain, plan: { ...plain.plan, system: { ...plain.plan.system, nodes } } },
+    }),
+  });
+  const search = new Search(space, new Set(), [mutatorWith('safe', 3), mutatorWith('failing', 1)]);
+  const lost: Answer = { verdict: 'invalid', findings: [{ checker: 'set', kind: 'lost', summary: 'lost' }] };
+  let runs = 0;
+  const plans = plansOf(search, 200, ({ system }) => ({
+    ...(system.nodes === 1 && lost),
+    observed: { features: [`log ${runs++}`] },
+  }));
+  expect(plans.filter(({ system }) => system.nodes === 1).length).toBeGreaterThan(70);
 });
 
 test('the search rarely repeats the value of an option that causes a repeated finding', DEEP, () => {

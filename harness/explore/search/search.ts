@@ -5,7 +5,7 @@
  *
  * The search learns in seed order and never reads a clock, so the same outcomes always give the same plans.
  */
-import { randomStream, subSeed, type Random } from '../../../nemesis/random.ts';
+import { randomStream, subSeed } from '../../../nemesis/random.ts';
 import { chance, pickWeighted } from '../../faults/draw.ts';
 import { signatureOf } from '../../findings/finding.ts';
 import type { KnownSignatures } from '../../findings/known.ts';
@@ -18,7 +18,7 @@ import { Corpus } from './corpus.ts';
 import { estimateCpuCost, featuresOf } from './feedback.ts';
 import { Lineages } from './lineages.ts';
 import { mutatorsFor } from './mutators/index.ts';
-import type { Mutator, Proposal } from './mutators/mutator.ts';
+import type { Mutator, Proposal, Request } from './mutators/mutator.ts';
 import { Shares } from './shares.ts';
 import { StepLimits } from './step-limits.ts';
 import { WasteTracker } from './waste.ts';
@@ -69,12 +69,11 @@ export class Search implements Strategy {
 
   candidateFor(seed: number): Candidate {
     const random = randomStream(seed, 'explore', 'steer');
-    const count = this.#waste.isCommon && !chance(UNSTEERED_PERCENT, random) ? PROPOSALS_PER_SEED : 1;
-    const proposals = Array.from({ length: count }, (_, nth) =>
-      this.#nextProposal(seed, nth === 0 ? seed : subSeed(seed, `proposal ${nth}`), random),
-    );
-    const usefulness = ({ candidate }: MutatorProposal): number => (1 + this.#waste.oddsOf(candidate)) ** -2;
-    const chosen = count === 1 ? proposals[0]! : pickWeighted(proposals, usefulness, random);
+    const { hasRoom } = this.#lineages;
+    const request = { space: this.#space, corpus: this.#corpus, hasRoom, seed, source: seed, random };
+    const first = this.#firstProposal(request);
+    const isSteered = this.#waste.isCommon && !chance(UNSTEERED_PERCENT, random);
+    const chosen = isSteered ? this.#steerFromWaste(first, request) : first;
     chosen.onChosen?.();
     const candidate = this.#stepLimits.apply(chosen.candidate);
     this.#lineages.add(candidate, chosen.parent);
@@ -112,15 +111,28 @@ export class Search implements Strategy {
   }
 
   /** Asks the mutators until one has a proposal. The mutator `fresh` always has one. */
-  #nextProposal(seed: number, source: number, random: Random): MutatorProposal {
-    const { hasRoom } = this.#lineages;
-    const request = { space: this.#space, corpus: this.#corpus, hasRoom, seed, source, random };
+  #firstProposal(request: Request): MutatorProposal {
     const urgent = this.#mutators.filter((mutator) => mutator.isUrgent?.(request) === true);
-    for (const mutator of [...urgent, ...this.#shares.inWeightedOrder(random)]) {
+    for (const mutator of [...urgent, ...this.#shares.inWeightedOrder(request.random)]) {
       const proposal = mutator.propose(request);
       if (proposal !== undefined) return { ...proposal, mutator };
     }
     throw new Error('no mutator proposed a plan');
+  }
+
+  /** All alternatives come from the same mutator, or one that always adds a restart would lose its share of the seeds. */
+  #steerFromWaste(first: MutatorProposal, request: Request): MutatorProposal {
+    const { mutator } = first;
+    const proposals = [first];
+    for (let nth = 1; nth < PROPOSALS_PER_SEED; nth++) {
+      const proposal = mutator.propose({ ...request, source: subSeed(request.seed, `proposal ${nth}`) });
+      if (proposal !== undefined) proposals.push({ ...proposal, mutator });
+    }
+    return pickWeighted(
+      proposals,
+      ({ candidate }) => (1 + this.#waste.oddsOf(candidate)) ** -2,
+      request.random,
+    );
   }
 
   #addResult({ name }: Mutator, gain: number, cost: number): void {

@@ -19,12 +19,12 @@ import {
   type Request,
 } from './mutator.ts';
 
+type Parent = Omit<ParentSeed, 'feature'>;
+
 interface SequenceTarget {
   readonly sequence: readonly string[];
-  /** A run that showed the sequence. */
-  parent: Candidate;
-  /** Whether another run of the parent would be the same run, so that a second try would miss the sequence again. */
-  isRepeatable: boolean;
+  /** Runs that showed the sequence, the latest last. There are several because a lineage may have used up its seeds. */
+  parents: readonly Parent[];
   /** The number of runs that showed the sequence. */
   runs: number;
   tries: number;
@@ -34,6 +34,7 @@ interface SequenceTarget {
 /** In real time, a sequence is abandoned after this many runs that tried to interrupt it but never reached it. */
 const MAX_TRIES = 2;
 const MAX_TARGETS = 20_000;
+const MAX_PARENTS = 12;
 
 const hasSingleNode = ({ plan }: Candidate): boolean => plan.system.nodes === 1;
 const lastOperationPair = ({ sequence }: SequenceTarget): string => sequence.slice(-2).join('\n');
@@ -52,7 +53,9 @@ export class AtFileOperation implements Mutator {
    * with the first, takes the most common one instead, if possible from a single node, where no peer can hide a lost write.
    */
   propose({ hasRoom, seed, random }: Request): Proposal | undefined {
-    const open = [...this.#targets.values()].filter(({ isOpen, parent }) => isOpen && hasRoom(parent));
+    const parentOf = ({ parents }: SequenceTarget): Parent | undefined =>
+      parents.findLast(({ candidate }) => hasRoom(candidate));
+    const open = [...this.#targets.values()].filter((one) => one.isOpen && parentOf(one) !== undefined);
     const rarity = new Map(
       open.map((target) => [target, rarestOperationCount(target.sequence, this.#counts)]),
     );
@@ -60,28 +63,30 @@ export class AtFileOperation implements Mutator {
     const isCommon = this.#chosen % 4 === 0;
     const seedsAt = (one: SequenceTarget): number => this.#seedsByPair.get(lastOperationPair(one)) ?? 0;
     const target = isCommon
-      ? (open.findLast(({ parent }) => hasSingleNode(parent)) ?? open.at(-1))
+      ? (open.findLast(({ parents }) => hasSingleNode(parents[0]!.candidate)) ?? open.at(-1))
       : open.toSorted((a, b) => seedsAt(a) - seedsAt(b))[0];
-    const candidate = target && withFaults(target.parent, [drawPowerLoss(target, isCommon, random)], seed);
-    if (target === undefined || candidate === undefined) return undefined;
+    if (target === undefined) return undefined;
+    const { candidate: parent, isRepeatable } = parentOf(target)!;
+    const candidate = withFaults(parent, [drawPowerLoss(parent, target, isCommon, random)], seed);
+    if (candidate === undefined) return undefined;
     return {
       candidate,
-      parent: target.parent,
+      parent,
       onChosen: () => {
         this.#chosen++;
         this.#seedsByPair.set(lastOperationPair(target), seedsAt(target) + 1);
         Object.assign(target, { isOpen: false, tries: target.tries + 1 });
       },
       onOutcome: ({ observed }) => {
-        if (observed?.wasMomentHit === false)
-          target.isOpen = !target.isRepeatable && target.tries < MAX_TRIES;
+        // A second try of a repeatable run would miss the sequence again.
+        if (observed?.wasMomentHit === false) target.isOpen = !isRepeatable && target.tries < MAX_TRIES;
       },
     };
   }
 
-  learn({ observed }: JudgedSeed, seed: Omit<ParentSeed, 'feature'> | undefined): void {
+  learn({ observed }: JudgedSeed, seed: Parent | undefined): void {
     if (observed === undefined || seed === undefined) return;
-    const { candidate: parent, isRepeatable } = seed;
+    const { candidate: parent } = seed;
     if (!familiesOf(parent.space).includes('power-loss') || !canAddFaults(parent, 1)) return;
     for (const [text, count] of Object.entries(observed.operations))
       this.#counts[text] = (this.#counts[text] ?? 0) + count;
@@ -90,18 +95,21 @@ export class AtFileOperation implements Mutator {
     for (const sequence of observed.sequences) {
       const key = [cluster, ...sequence].join('\n');
       const known = this.#targets.get(key);
-      if (known === undefined && this.#targets.size < MAX_TARGETS)
-        this.#targets.set(key, { sequence, parent, isRepeatable, runs: 1, tries: 0, isOpen: true });
-      // A parent that already has such a power loss may end the node before the sequence.
-      else if (known !== undefined)
-        Object.assign(known, { runs: known.runs + 1 }, !observed.wasMomentHit && { parent, isRepeatable });
+      if (known !== undefined) {
+        known.runs++;
+        // A run that already has such a power loss may end the node before the sequence, so it is the last choice.
+        known.parents = observed.wasMomentHit ? [seed, ...known.parents] : [...known.parents, seed];
+        known.parents = known.parents.slice(-MAX_PARENTS);
+      } else if (this.#targets.size < MAX_TARGETS)
+        this.#targets.set(key, { sequence, parents: [seed], runs: 1, tries: 0, isOpen: true });
     }
   }
 }
 
 /** Returns a power loss before the last operation of the sequence. A common sequence is interrupted several times. */
 function drawPowerLoss(
-  { parent: { plan }, sequence }: SequenceTarget,
+  { plan }: Candidate,
+  { sequence }: SequenceTarget,
   isCommon: boolean,
   random: Random,
 ): NemesisEntry {

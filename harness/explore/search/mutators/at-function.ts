@@ -24,6 +24,8 @@ interface FunctionTarget {
   tries: number;
   /** The latest run that first entered it while faults were possible. */
   parent?: Candidate;
+  /** When the parent first entered it, in ms of the history. */
+  time?: number;
 }
 
 /** Before this many seeds have run, no function can be told to be rare. */
@@ -63,7 +65,9 @@ export class AtFunction implements Mutator {
       faultAt(name, isHold ? 'hold' : ending!, parent.plan.time, random),
     );
     const candidate = withFaults(parent, faults, seed);
-    return candidate && { candidate, parent, onChosen: () => targets.forEach((target) => target.tries++) };
+    // No system call separates the functions of one step, so a restart at any of them leaves the same files.
+    const tried = isHold ? targets : siblings.filter(({ time }) => time === first.time);
+    return candidate && { candidate, parent, onChosen: () => tried.forEach((target) => target.tries++) };
   }
 
   learn({ code }: JudgedSeed, seed: Omit<ParentSeed, 'feature'> | undefined): void {
@@ -80,7 +84,8 @@ export class AtFunction implements Mutator {
       target.seeds++;
       if (parent === undefined) continue;
       const { candidate, start } = parent;
-      if (time >= start && time < start + candidate.plan.time) target.parent = candidate;
+      if (time >= start && time < start + candidate.plan.time)
+        Object.assign(target, { parent: candidate, time });
     }
   }
 }
