@@ -16,7 +16,7 @@ export class BusyLoops {
   hasSlowed = false;
   readonly #loops = new WeakMap<Process, { readonly yields: number; readonly until: number }>();
 
-  /** Call when a thread yields because it has used up its clock readings. Returns the end of its sleep, if it gets one. */
+  /** Call when a thread is found spinning, or yields because it has used up its clock readings. Returns the end of its sleep, if it gets one. */
   sleepDeadline(process: Process, now: number): number | undefined {
     const last = this.#loops.get(process);
     const yields = last === undefined || now > last.until + LOOP_END_GAP ? 1 : last.yields + 1;

@@ -177,10 +177,14 @@ export class Holds implements Probe, Observer {
    */
   endOfBusyWait(thread: Thread, isSpinning: boolean): number | undefined {
     const end = this.#groups.get(thread.process.group)?.threads.nextEnd ?? Infinity;
-    if (end === Infinity)
-      return isSpinning ? undefined : this.#busyLoops?.sleepDeadline(thread.process, this.#world.clock.now);
+    if (end === Infinity) return isSpinning ? undefined : this.endOfSlowdown(thread);
     if (isSpinning && this.#lastAllowance !== undefined) this.#lastAllowance.holds += HOLDS_PER_SPIN;
     return end;
+  }
+
+  /** Call for a thread that loops without blocking while none is held. Returns until when it sleeps, if it must. */
+  endOfSlowdown(thread: Thread): number | undefined {
+    return this.#busyLoops?.sleepDeadline(thread.process, this.#world.clock.now);
   }
 
   /** Call once, after all programs have ended. Writes `HOLDS_FILE` to `folder`. */

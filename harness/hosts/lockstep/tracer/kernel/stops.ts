@@ -10,8 +10,13 @@ export const EVENT = { fork: 1, vfork: 2, clone: 3, exec: 4, seccomp: 7, stop: 1
 export const SYSCALL_STOP = signals.SIGTRAP | 0x80;
 /** Interval of the watchdog, in µs. */
 const WATCH_INTERVAL = 25_000;
+/** The time until a check that `checkSoon` has asked for, in µs. */
+const EARLY_CHECK = 500;
 /** The CPU time without a system call after which a thread first counts as busy, in ns. */
 const FIRST_BUSY_NS = 40e6;
+
+/** What a check of the watchdog finds. It is `long` each time that the thread's CPU time without a system call has doubled. */
+type Activity = 'asleep' | 'running' | 'long';
 
 export const isStop = (status: number): boolean => (status & 0xff) === 0x7f;
 export const stopSignal = (status: number): number => (status >> 8) & 0xff;
@@ -45,6 +50,11 @@ export class Stops {
     throwIfError('setitimer', sys.setitimer(0, encodeLongs(0, WATCH_INTERVAL, 0, WATCH_INTERVAL), null));
   }
 
+  /** Makes the watchdog's next check come early. */
+  checkSoon(): void {
+    sys.setitimer(0, encodeLongs(0, WATCH_INTERVAL, 0, EARLY_CHECK), null);
+  }
+
   /** Stops the watchdog. */
   close(): void {
     sys.setitimer(0, encodeLongs(0, 0, 0, 0), null);
@@ -53,17 +63,18 @@ export class Stops {
   /**
    * Returns the thread's next wait status. Waiting for one thread is faster than waiting for any, but the end of a main
    * thread is reported only after its siblings were collected. Pass `mayEnd` to avoid a delay in that case.
-   * `onBusy` is called now and then while the thread computes, and may end the wait with a status.
+   * `onBusy` is called at each check of the watchdog while the thread computes, and may end the wait with a status.
    */
-  next(tid: number, mayEnd = false, onBusy?: () => number | undefined): number {
+  next(tid: number, mayEnd = false, onBusy?: (isLong: boolean) => number | undefined): number {
     const early = this.earlyStatuses.get(tid);
     if (early !== undefined && this.earlyStatuses.delete(tid)) return early;
-    let watchdog: (() => boolean) | undefined;
+    let watchdog: (() => Activity) | undefined;
     for (let awaited = mayEnd ? ANY_CHILD : tid; ; awaited = ANY_CHILD) {
       const stopped = sys.wait4(awaited, this.#status, WAIT_ALL, null);
       if (stopped === -errno.ECHILD && awaited !== ANY_CHILD) continue;
       if (stopped === -errno.EINTR) {
-        const status = (watchdog ??= this.#createWatchdog(tid))() ? onBusy?.() : undefined;
+        const activity = (watchdog ??= this.#createWatchdog(tid))();
+        const status = activity === 'asleep' ? undefined : onBusy?.(activity === 'long');
         if (status !== undefined) return status;
         continue;
       }
@@ -85,18 +96,18 @@ export class Stops {
 
   /**
    * Returns a periodic check that measures the thread's CPU time and sleep instead of wall time, so that a loaded
-   * machine or a slow disk does not end a run. The check returns true each time that the thread's CPU time has doubled.
+   * machine or a slow disk does not end a run.
    */
-  #createWatchdog(tid: number): () => boolean {
+  #createWatchdog(tid: number): () => Activity {
     const start = readThreadActivity(tid).cpu;
     let [asleep, busy] = [0, FIRST_BUSY_NS];
     return () => {
       const { cpu, isAsleep } = readThreadActivity(tid);
       if (cpu - start > this.#limit * SECOND) throw new StalledThreadError(true);
       if (isAsleep && ++asleep * WATCH_INTERVAL > this.#limit * 1e6) throw new StalledThreadError(false);
-      if (cpu - start < busy) return false;
+      if (cpu - start < busy) return isAsleep ? 'asleep' : 'running';
       busy *= 2;
-      return true;
+      return 'long';
     };
   }
 }

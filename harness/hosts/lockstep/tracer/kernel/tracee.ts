@@ -101,15 +101,20 @@ export class Tracee {
   resume(
     signal = 0,
     mayEnd = false,
-    onBusy?: (thread: this) => number | undefined,
+    onBusy?: (thread: this, isLong: boolean) => number | undefined,
     request: 'cont' | 'singleStep' | 'syscall' = 'cont',
   ): number {
     this.position = 'elsewhere';
     renewTraps();
     sys.ptrace(PTRACE[request], this.tid, 0, signal);
-    const status = this.#stops.next(this.tid, mayEnd, onBusy && (() => onBusy(this)));
+    const status = this.#stops.next(this.tid, mayEnd, onBusy && ((isLong) => onBusy(this, isLong)));
     if (stopEvent(status) === EVENT.seccomp) this.loadCall();
     return status;
+  }
+
+  /** Call before `resume`, so that `onBusy` is soon called. */
+  checkSoon(): void {
+    this.#stops.checkSoon();
   }
 
   /** Call when the thread is stopped before a system call. */

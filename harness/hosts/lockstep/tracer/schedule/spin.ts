@@ -6,8 +6,12 @@
  * often it was stopped before. That point must vary: at a fixed one, the thread might always own the lock that the others need.
  */
 import { signals } from '../kernel/libc.ts';
-import { EVENT, isStop, stopEvent, stopSignal } from '../kernel/stops.ts';
-import type { Thread } from '../world/thread.ts';
+import { EVENT, isStop, StalledThreadError, stopEvent, stopSignal } from '../kernel/stops.ts';
+import { REGISTER } from '../kernel/tracee.ts';
+import { MILLISECOND } from '../world/clock.ts';
+import type { Process, Thread, Wait } from '../world/thread.ts';
+import type { World } from '../world/world.ts';
+import type { OnBusy } from './tool.ts';
 
 /** A wait status that the kernel never reports: the thread is stopped in a loop that changes nothing. */
 export const IN_CYCLE_STATUS = 0x7fff007f;
@@ -18,11 +22,66 @@ const ROUNDS = 3;
 /** The share of the loop by which each stop moves on. The golden ratio spreads the stops evenly over a loop of any length. */
 const STRIDE = (Math.sqrt(5) - 1) / 2;
 
-/** Examines a running thread. Returns its status if it is left stopped, or undefined if it runs on. */
-export function stopInCycle(thread: Thread): number | undefined {
+/**
+ * A spinning thread sleeps for 1 ms at a time until it has spun for `short`, and then for as long as it has spun. The run
+ * ends after `most`. The limits count time, because signals cut sleeps short, as when Go preempts a goroutine.
+ */
+const SPIN_LIMITS = { short: 10 * MILLISECOND, most: 4000 * MILLISECOND } as const;
+/** For this long after a sleep, a process is expected to return to the same loop. */
+const RETURN_WINDOW = 50 * MILLISECOND;
+
+interface KnownLoop {
+  readonly addresses: ReadonlySet<number>;
+  /** The virtual time until which the process is expected to return to the loop. */
+  expires: number;
+}
+
+/** The loop in which each process was last stopped. Any of its threads may continue a preempted goroutine. */
+const knownLoops = new WeakMap<Process, KnownLoop>();
+
+/**
+ * Call before a thread resumes. An unknown loop is noticed only after tens of ms of CPU time. A known one is noticed at
+ * once, which changes the cost of the run but not its outcome.
+ */
+export function watchForSpin(thread: Thread, now: number): OnBusy {
+  if (thread.isDriver) return undefined;
+  const loop = knownLoops.get(thread.process);
+  if (loop === undefined || now > loop.expires) return stopIfLong;
+  thread.checkSoon();
+  return (busy, isLong) => stopInCycle(busy, isLong ? undefined : loop.addresses);
+}
+
+const stopIfLong: OnBusy = (thread, isLong) => (isLong ? stopInCycle(thread) : undefined);
+
+/** Returns the sleep of a thread that has `IN_CYCLE_STATUS`. Throws `StalledThreadError` if it has spun for too long. */
+export function spinSleep(thread: Thread, { clock: { now }, holds }: World): Wait {
+  const untilReleased = holds?.endOfBusyWait(thread, true);
+  const until = untilReleased ?? endOfSpinSleep(thread, now);
+  const slowed = untilReleased === undefined ? holds?.endOfSlowdown(thread) : undefined;
+  knownLoops.get(thread.process)!.expires = (slowed ?? until) + RETURN_WINDOW;
+  return slowed === undefined ? { until } : { until: slowed, ignoresSignals: true };
+}
+
+function endOfSpinSleep(thread: Thread, now: number): number {
+  const spent = now - (thread.spinningSince ??= now);
+  if (spent >= SPIN_LIMITS.most) throw new StalledThreadError(true);
+  return now + (spent < SPIN_LIMITS.short ? MILLISECOND : Math.min(spent, SPIN_LIMITS.most - spent));
+}
+
+/**
+ * Examines a running thread, unless it is outside the addresses `only`. Returns its status if it is left stopped, or
+ * undefined if it runs on.
+ */
+function stopInCycle(thread: Thread, only?: ReadonlySet<number>): number | undefined {
   let status = thread.interrupt();
   if (stopEvent(status) !== EVENT.stop) return status;
+  thread.loadRegisters();
+  if (only?.has(thread.register(REGISTER.rip)) === false) {
+    thread.release();
+    return undefined;
+  }
   const cycle: string[] = [];
+  const addresses = new Set<number>();
   let length: number | undefined;
   let last = Infinity;
   for (let steps = 0; steps <= last; steps++) {
@@ -30,6 +89,7 @@ export function stopInCycle(thread: Thread): number | undefined {
     if (!isStop(status) || stopEvent(status) !== 0 || stopSignal(status) !== signals.SIGTRAP) return status;
     if (!thread.hasStepped()) return status;
     const state = thread.snapshot();
+    addresses.add(thread.register(REGISTER.rip));
     if (length === undefined && state === cycle[0]) {
       length = steps;
       const offset = Math.floor(((thread.cycleStops * STRIDE) % 1) * length);
@@ -41,5 +101,6 @@ export function stopInCycle(thread: Thread): number | undefined {
     }
   }
   thread.cycleStops++;
+  knownLoops.set(thread.process, { addresses, expires: 0 });
   return IN_CYCLE_STATUS;
 }

@@ -6,8 +6,8 @@ import { afterExec } from '../exec.ts';
 import { emulateInstruction } from '../instructions.ts';
 import { CallError, signals, sys } from '../kernel/libc.ts';
 import { isInterrupted } from '../world/signals.ts';
-import { IN_CYCLE_STATUS, stopInCycle } from './spin.ts';
-import { EVENT, isStop, StalledThreadError, statFields, stopEvent, stopSignal } from '../kernel/stops.ts';
+import { IN_CYCLE_STATUS, spinSleep, watchForSpin } from './spin.ts';
+import { EVENT, isStop, statFields, stopEvent, stopSignal } from '../kernel/stops.ts';
 import { PASS, RESTART, type Outcome, type Thread, type Wait } from '../world/thread.ts';
 import { ThreadEndedError } from '../kernel/tracee.ts';
 import { UnsupportedError, type World } from '../world/world.ts';
@@ -20,11 +20,6 @@ const EXIT_GROUP = syscallNumber('exit_group');
 const MAX_DRIVER_CALLS = 200_000;
 /** A thread is also preempted after this many reads of the processor's cycle counter. */
 const MAX_COUNTER_READS = 1000;
-/**
- * A spinning thread sleeps for 1 ms at a time until it has spun for `short`, and then for as long as it has spun. The run
- * ends after `most`. The limits count time, because signals cut sleeps short, as when Go preempts a goroutine.
- */
-const SPIN_LIMITS = { short: 10 * MILLISECOND, most: 4000 * MILLISECOND } as const;
 /** A long series of quiet calls may be a loop that polls for a file, so the thread then sleeps for 1 ms at intervals. */
 const QUIET_SERIES = { from: 10_000, interval: 100 } as const;
 
@@ -122,9 +117,9 @@ function runToNextCall(thread: Thread, context: TurnContext): boolean {
       return false;
     }
     if (status === IN_CYCLE_STATUS) {
-      const until = world.holds?.endOfBusyWait(thread, true) ?? endOfSpinSleep(thread, clock.now);
+      const sleep = spinSleep(thread, world);
       world.cpu.skipSpinLoop(thread);
-      parkThread(thread, { until }, context);
+      parkThread(thread, sleep, context);
       return false;
     }
     signal = 0;
@@ -166,13 +161,6 @@ function runToNextCall(thread: Thread, context: TurnContext): boolean {
   return false;
 }
 
-/** Throws `StalledThreadError` if the thread has spun for too long. */
-function endOfSpinSleep(thread: Thread, now: number): number {
-  const spent = now - (thread.spinningSince ??= now);
-  if (spent >= SPIN_LIMITS.most) throw new StalledThreadError(true);
-  return now + (spent < SPIN_LIMITS.short ? MILLISECOND : Math.min(spent, SPIN_LIMITS.most - spent));
-}
-
 /**
  * Runs the thread to its next stop, and returns the wait status. Breakpoints do not count as stops, because they must not
  * affect the run. Returns undefined if the thread was parked at one.
@@ -183,10 +171,10 @@ function resumeUntilStop(
   isExiting: boolean,
   { clock, breakpoints, tool }: World,
 ): number | undefined {
-  const onBusy = thread.isDriver ? undefined : stopInCycle;
   for (let pending = signal; ; pending = 0) {
     const mayEnd = pending !== 0 || isExiting;
     tool?.beforeResume?.(thread);
+    const onBusy = watchForSpin(thread, clock.now);
     const status =
       breakpoints.stepOver(thread) ??
       tool?.resume(thread, pending, mayEnd, onBusy) ??
