@@ -15,13 +15,14 @@ let folder: string;
 beforeEach(() => void (folder = mkdtempSync(join(tmpdir(), 'faultline-dense-'))));
 afterEach(() => rmSync(folder, { recursive: true }));
 
-async function runWithField(field: string, value: unknown): Promise<void> {
+async function runWithField(field: string, value: unknown, ...args: string[]): Promise<void> {
   const { stdout, stderr, exitCode } = await faultlineIn(
     folder,
     'run',
     PLAN,
     '--set',
     `${field}=${JSON.stringify(value)}`,
+    ...args,
   );
   expect(exitCode, stdout + stderr).toBe(0);
 }
@@ -49,6 +50,18 @@ describe.skipIf(hosts['lockstep']?.available !== true)('in lockstep', { tags: ['
     const on = { during: 'transfer', bytes: 5000, node: 'n1' };
     await runWithField('nemesis', [{ fault: 'crash', on, for: '0s', every: '1h' }]);
     expect(outputOf('n2')).toContain('received only 5000 bytes');
+  });
+
+  test('a node that restarts while its datagrams are delayed can bind their port again', async () => {
+    const delay = { fault: 'delay', links: 'nodes', delay: '300ms', always: true };
+    const crash = { fault: 'crash', target: 'n1', after: '400ms', for: '0s', every: '1h' };
+    await runWithField(
+      'nemesis',
+      [delay, crash],
+      '--set',
+      'system.command="python3 -S datagrams.py {ip} {peer}"',
+    );
+    expect(outputOf('n1')).not.toContain('Address already in use');
   });
 
   test('startup faults are active while the nodes start, and end before the first operation', async () => {

@@ -42,8 +42,11 @@ export const socketCalls: HandlerTable = {
     const [socket, address] = [thread.descriptor(0), addressOf(thread)];
     if (address.equals(UNNAMED_UNIX_ADDRESS)) return bindToNextName(thread, world);
     if (!isInternet(address)) reserveTmpInodes(world);
-    if (socket?.kind !== 'socket' || !isInternet(address) || portOf(address) !== 0) return PASS;
-    return network.bindToNextPort(socket, address);
+    if (socket?.kind !== 'socket' || !isInternet(address)) return PASS;
+    if (portOf(address) === 0) return network.bindToNextPort(socket, address);
+    if (!socketTypeOf(socket).isStream)
+      network.datagrams.freePort(thread.process.group.name, portOf(address));
+    return PASS;
   }),
   listen: stepHandler((thread, world) => {
     const { network } = world;

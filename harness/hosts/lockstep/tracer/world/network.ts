@@ -6,6 +6,7 @@ import type { CutMode, Link, LinkCounters, Shape } from '../../../../../nemesis/
 import type { Random } from '../../../../../nemesis/random.ts';
 import type { NetworkLayout } from '../../protocol.ts';
 import { MILLISECOND, type Clock } from './clock.ts';
+import { DelayedDatagrams } from './delayed-datagrams.ts';
 import type { Descriptor } from './descriptors.ts';
 import { errno, sys } from '../kernel/libc.ts';
 import { Links, type LinkState } from './links.ts';
@@ -42,6 +43,7 @@ interface Attempt {
 export class Network {
   readonly links = new Links();
   readonly moments = new NetworkMoments(this.links);
+  readonly datagrams: DelayedDatagrams;
   readonly #clock: Clock;
   readonly #timers: Timers;
   readonly #random: Random;
@@ -57,6 +59,7 @@ export class Network {
     this.#clock = clock;
     this.#timers = timers;
     this.#random = random;
+    this.datagrams = new DelayedDatagrams(timers);
   }
 
   configure({ endpoints, blackhole, harness }: NetworkLayout): void {
@@ -166,14 +169,10 @@ export class Network {
     }
     if (this.#faultOccurs(link, shape.loss)) return true;
     for (let copies = this.#faultOccurs(link, shape.duplicate) ? 2 : 1; copies > 0; copies--) {
-      const copy = socket.duplicate();
-      this.#timers.set(
-        this.#arrivalTime(shape, this.#faultOccurs(link, shape.reorder) ? REORDER_DELAY : 0),
-        () => {
-          if (link.cut === undefined) link.delivered += Math.max(0, send(copy, bytes, address));
-          copy.close();
-        },
-      );
+      const at = this.#arrivalTime(shape, this.#faultOccurs(link, shape.reorder) ? REORDER_DELAY : 0);
+      this.datagrams.add(socket, owner, at, (copy) => {
+        if (link.cut === undefined) link.delivered += Math.max(0, send(copy, bytes, address));
+      });
     }
     return true;
   }
