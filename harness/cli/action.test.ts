@@ -69,7 +69,7 @@ async function runJob(
 }
 
 test(
-  'the action runs every shard, and its last job checks that all are present and as expected',
+  'the CI action runs every shard, and its last job checks that all are present and as expected',
   { tags: ['deep'] },
   async () => {
     for (const shard of [1, 2, 3, 4]) {

@@ -268,7 +268,7 @@ describe('check', () => {
   const ok = (index: number, type: string, f: string, value: string): string =>
     `${JSON.stringify({ index, time: index, process: 0, type, f, key: 'x', value })}\n`;
 
-  test('the workload of a foreign history is detected', async () => {
+  test('`check` detects the workload of a history that another tool recorded', async () => {
     writeFileSync(
       join(folder, 'h.jsonl'),
       ok(0, 'invoke', 'put', '1') +
@@ -281,7 +281,7 @@ describe('check', () => {
     expect(check.stdout).toMatch(/✗ linearizable/);
   });
 
-  test('checking a run folder uses the checks of its plan, and a bare history gets no invariants', async () => {
+  test("`check` uses the plan's checks for a run folder, and checks no invariants for a history file alone", async () => {
     const leads = (index: number, node: string): string => {
       const said = { role: 'leader', term: 3, leader: node, logEnd: 0, commit: 0, applied: 0 };
       const value = { state: 'up', ...said, facts: { led: [3], committed: [] } };
@@ -348,7 +348,7 @@ describe('check', () => {
     expect(check.stderr).toMatch(/bad\.edn:3:1: expected process 0 to invoke read before its ok/);
   });
 
-  test('an op that the model does not support is rejected at any position', async () => {
+  test('`check` rejects an operation that the model does not support, wherever it is in the history', async () => {
     const history = write('h.edn', ...writes, op(0, 'invoke', 'cas', '3'));
     const check = await faultline('check', history);
     expect(check.exitCode).toBe(254);
@@ -363,7 +363,7 @@ describe('check', () => {
     );
   });
 
-  test('the verdict follows the options for the initial value, keys and failed cas', async () => {
+  test('the verdict of `check` follows its options for the initial value, for keys and for a failed compare-and-set', async () => {
     const verdict = async (history: string, ...options: string[]): Promise<unknown> => {
       const { stdout, stderr } = await faultline('check', history, '--json', ...options);
       return (JSON.parse(stdout || JSON.stringify(stderr)) as { verdict: unknown }).verdict;
@@ -393,7 +393,7 @@ describe('check', () => {
     expect([await verdict(pairs), await verdict(pairs, '--key', 'none')]).toEqual(['valid', 'invalid']);
   });
 
-  test("a read's result is used even if it equals the value of its invocation", async () => {
+  test("`check` uses a read's result even if it equals the value of its invocation", async () => {
     const check = await faultline(
       'check',
       write('h.edn', ...writes, op(1, 'invoke', 'read', '1'), op(1, 'ok', 'read', '1')),

@@ -78,7 +78,7 @@ describe('an error in a stage of a run', () => {
     expect(check.stdout, check.stderr).toMatch(/[✓?] linearizable/);
   };
   test.each([['recording to', 'in its listener']] as const)(
-    'an error thrown at "%s", %s, ends the run with a message',
+    'an error thrown at the run\'s progress line "%s", %s, ends the run with a message',
     ends,
   );
   test.each([
@@ -87,7 +87,11 @@ describe('an error in a stage of a run', () => {
     ['final reads', 'in an event'],
     ['checking the history', 'in its listener'],
     ['to reproduce', 'in an event'],
-  ] as const)('an error thrown at "%s", %s, ends the run with a message', { tags: ['deep'] }, ends);
+  ] as const)(
+    'an error thrown at the run\'s progress line "%s", %s, ends the run with a message',
+    { tags: ['deep'] },
+    ends,
+  );
 
   test('a run that exhausts the heap ends with a message', { tags: ['deep'] }, async () => {
     const fill = `
@@ -175,7 +179,7 @@ describe('an error in a check', { tags: ['deep'] }, () => {
         .replace('startThreads(threads', 'brokenThreads(threads') +
         "\\nfunction brokenThreads() { return { run: async () => { ${THROW_STATEMENT} }, destroy() {} }; }"`,
     ],
-  ])('an error thrown %s is reported without a verdict', async (_, history, module, change) => {
+  ])('an error thrown %s is reported by `check` without a verdict', async (_, history, module, change) => {
     writeFileSync(join(folder, 'puts.jsonl'), history.map((op) => `${JSON.stringify(op)}\n`).join(''));
     const check = await faultline(preloadTransforming(module, change), 'check', 'puts.jsonl');
     expect(check.exitCode, check.stdout).toBe(255);

@@ -41,7 +41,7 @@ require: { faults: some }
 `;
 
 test.runIf(works).for(['netns', 'proxies'])(
-  'kinds of node start in order, a stopped process stays down across a restart, and an upgrade applies on host %s',
+  'node groups start in order, a stopped process stays down across a restart, and an upgrade applies on host %s',
   { tags: ['deep'] },
   async (host) => {
     const folder = mkdtempSync(join(tmpdir(), 'faultline-kinds-'));

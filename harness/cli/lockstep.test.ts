@@ -25,7 +25,7 @@ describe.runIf(available)('host lockstep', { tags: ['deep'] }, () => {
     expect(again.exitCode).toBe(0);
   });
 
-  test('a replay is not reported as identical if the recording has no hash', async () => {
+  test('a replay is not reported as identical if the recording has no execution hash', async () => {
     const out = mkdtempSync(join(tmpdir(), 'faultline-out-'));
     onTestFinished(() => rmSync(out, { recursive: true }));
     const faultline = smallStore({ plan: { time: '200ms', require: { okOps: 1 } } });

@@ -7,7 +7,7 @@ const canMount = worksInSandbox('[ -c /dev/fuse ]; exec 3<>/dev/fuse');
 const SINGLE_FAULT_TIMING = { for: '100ms', every: '1h' };
 
 describe.runIf(canMount)('a fault at a moment', { tags: ['deep'] }, () => {
-  test('a crash at a moment lands between two specific system calls, also in a replay', async () => {
+  test('a crash with a file-operation trigger lands between two specific system calls, also in a replay', async () => {
     const nemesis = [
       { fault: 'crash', on: { after: 'remove', file: 'set', nth: 2 }, ...SINGLE_FAULT_TIMING },
     ];
@@ -37,7 +37,7 @@ describe.runIf(canMount)('a fault at a moment', { tags: ['deep'] }, () => {
     );
   });
 
-  test('other faults can start on a node that is stopped at a moment, and a moment that is never reached is reported', async () => {
+  test('other faults can start on a node that is stopped at a fault trigger, and a trigger that never fires is reported', async () => {
     const nemesis = [
       { fault: 'pause', on: { before: 'sync' }, ...SINGLE_FAULT_TIMING },
       { fault: 'clock', mode: 'bump', offset: '5s', on: { before: 'write', nth: 4 }, ...SINGLE_FAULT_TIMING },

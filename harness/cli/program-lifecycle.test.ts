@@ -110,7 +110,7 @@ describe.skipIf(!works)('a program', { tags: ['deep'] }, () => {
     expect(existsSync(file)).toBe(false);
   });
 
-  test('a fault with `on` and `after` starts that long after the mark', async () => {
+  test('a fault with `on` and `after` starts that long after the node reaches the named state', async () => {
     const nemesis = [
       { fault: 'pause', target: 'trigger', on: 'read', after: '1500ms', for: '100ms', every: '1h' },
     ];

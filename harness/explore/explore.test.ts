@@ -57,7 +57,7 @@ function setUpExploration(
   return { plans, options };
 }
 
-test('explore runs every seed once, each with its own variation', async () => {
+test('explore runs every seed once, each with its own variation of the plan', async () => {
   const { plans, options } = setUpExploration(() => judgedSeed());
   const { tally, failures } = await explore(searchSpace, options);
   expect(plans.map(({ seed }) => seed).sort((a, b) => a - b)).toEqual(
@@ -78,7 +78,7 @@ test('explore runs every seed once, each with its own variation', async () => {
   expect(new Set(plans.map(({ workload, nemesis }) => JSON.stringify([workload, nemesis]))).size).toBe(50);
 });
 
-test('seeds wrap around at the end of their range', async () => {
+test('explore wraps seed numbers around at the end of their range', async () => {
   const { plans, options } = setUpExploration(() => judgedSeed(), { first: 2 ** 32 - 2, seeds: 4, jobs: 1 });
   await explore(searchSpace, options);
   expect(plans.map(({ seed }) => seed)).toEqual([2 ** 32 - 2, 2 ** 32 - 1, 0, 1]);
@@ -143,7 +143,7 @@ describe('failures', () => {
     });
   });
 
-  test('unknown seeds are counted by reason, and are neither valid nor failures', async () => {
+  test('explore counts seeds with an unknown verdict by reason, as neither valid nor failed', async () => {
     const undecided = [{ checker: 'non-vacuity', kind: '# ok ops', summary: '0 ok ops' }];
     const { options } = setUpExploration(({ seed }) =>
       seed % 2 ? judgedSeed({ verdict: 'unknown', undecided }) : judgedSeed(),
@@ -157,7 +157,7 @@ describe('failures', () => {
 });
 
 describe('ending a campaign', () => {
-  test('an abort returns the partial result immediately', async () => {
+  test('aborting an exploration returns the partial result immediately', async () => {
     const end = new AbortController();
     const { plans, options } = setUpExploration(
       ({ seed }) => {
@@ -170,7 +170,7 @@ describe('ending a campaign', () => {
     expect(plans.length).toBe(11);
   });
 
-  test('no seed starts after the time limit', async () => {
+  test('explore starts no seed after its time limit', async () => {
     let time = 0;
     const { options } = setUpExploration(
       () => {
@@ -206,7 +206,7 @@ describe('steering', () => {
   };
 
   test(
-    'a variation depends neither on the number of jobs nor on completion order',
+    'the plan that explore generates for a seed depends neither on the number of jobs nor on completion order',
     { tags: ['deep'] },
     async () => {
       const alone = await plansOf(1, true);
@@ -215,7 +215,7 @@ describe('steering', () => {
     },
   );
 
-  test('steering prefers seeds that reached rare marks; without it, a variation depends only on its seed', async () => {
+  test('guided exploration favours plans that reached rare coverage marks; unguided, a plan depends only on its seed', async () => {
     const rare = (plans: readonly Plan[]): number =>
       plans.filter((plan) => marked(plan).marks['rare'] !== undefined).length;
     const [steered, unsteered] = [await plansOf(4, true), await plansOf(4, false)];
@@ -223,7 +223,7 @@ describe('steering', () => {
     expect(steered.slice(0, MAX_SEEDS_IN_FLIGHT)).toEqual(unsteered.slice(0, MAX_SEEDS_IN_FLIGHT));
   });
 
-  test('marks are counted by hits and by seeds, including declared marks that were never reached', async () => {
+  test('explore counts coverage marks by hits and by seeds, including declared marks that were never reached', async () => {
     const { options } = setUpExploration(marked);
     const { coverage } = await explore(searchSpace, options);
     expect(coverage.marks[0]).toEqual({ mark: 'never', about: 'is never reached', hits: 0, seeds: 0 });

@@ -13,7 +13,7 @@ function groupOf(restarts: readonly boolean[]) {
   return { kept, listed: failures.groups[0]!.failures };
 }
 
-test('a failure group whose kept seeds all had a restart also keeps its first seed without one', () => {
+test('if every saved run of a finding had a node restart, explore also saves the first run without one', () => {
   const { kept, listed } = groupOf([true, true, false, false]);
   expect(kept).toEqual([true, false, true, false]);
   expect(listed.slice(1)).toEqual([
@@ -23,6 +23,6 @@ test('a failure group whose kept seeds all had a restart also keeps its first se
   ]);
 });
 
-test('a failure group whose first seed had no restart keeps only that seed', () => {
+test('if the first run with a finding had no node restart, explore saves only that run', () => {
   expect(groupOf([false, true, false]).kept).toEqual([true, false, false]);
 });

@@ -43,7 +43,7 @@ test('a resumed campaign reuses recorded outcomes and runs only the remaining se
   expect(Journal.unfinished(parentFolder)!.size).toBe(3);
 });
 
-test('a journal with chunks out of order and a gap returns the recorded outcome of each seed', async () => {
+test('a campaign journal with chunks out of order and a gap returns the recorded outcome of each seed', async () => {
   // Each line spans two chunk boundaries, so at least one splits a three-byte character.
   const outcomeOf = (seed: number): SeedOutcome => ({
     kind: 'crashed',
@@ -71,7 +71,7 @@ test('an interrupted campaign is resumed, but a finished one is not', () => {
   expect(Journal.unfinished(join(parentFolder, 'none'))).toBeUndefined();
 });
 
-test('elapsed time accumulates across resumes', async () => {
+test("a campaign's elapsed time accumulates across resumes", async () => {
   let now = 0;
   const takingASecond = { run: (one: Plan) => ((now += 1000), recordingRunner([]).run(one)) };
   await Journal.begin(campaignFolder, journalHead)

@@ -5,7 +5,7 @@ import { planFrom, SMALL } from './fixtures/plans.ts';
 import { withPowerLossAt, candidateMoments } from './moments.ts';
 import { findOperationSequences } from './observed.ts';
 
-test('a crash is tried at each kind of file operation, and again at a common kind that follows a rare one', () => {
+test('explore --moments tries a crash at each kind of file operation, and again at a common kind that follows a rare one', () => {
   const snapshot = (number: number): string[] => [
     'sync log',
     'sync log',
@@ -36,7 +36,7 @@ test('a crash is tried at each kind of file operation, and again at a common kin
   ]);
 });
 
-test('a fault at a moment targets the node that reached the moment', () => {
+test('explore --moments aims each fault at the node that performed the triggering file operation', () => {
   const { nemesis } = withPowerLossAt(planFrom(SMALL), { when: 'before', operation: 'sync' }, 'torn');
   expect(nemesis).toMatchObject([{ fault: 'power-loss', loses: 'torn', target: 'trigger' }]);
 });

@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import { belongsToShard, readShard, type Shard } from './shard.ts';
 
-test('the shards cover every position exactly once', () => {
+test('the shards of a campaign together cover every seed position exactly once', () => {
   const shards = Array.from({ length: 3 }, (_, at): Shard => ({ index: at + 1, of: 3 }));
   for (let place = 0; place < 20; place++)
     expect(shards.filter((shard) => belongsToShard(shard, place))).toHaveLength(1);

@@ -77,7 +77,7 @@ function runExploration(
 }
 
 describe('defaults', () => {
-  test('a plan without faults gets the default faults that a durable server must survive, at a low rate', () => {
+  test('explore gives a plan without faults the default faults that a durable server must survive, at a low rate', () => {
     const plans = plansOf(swarmSpaceOf(''));
     expect(faultsOf(plans)).toEqual(expect.arrayContaining(['crash', 'partition', 'pause', 'power-loss']));
     expect(plans.every(({ workload: { rate } }) => rate >= 10 && rate <= 50)).toBe(true);
@@ -114,7 +114,7 @@ describe('defaults', () => {
     },
   );
 
-  test('periodic faults keep their types, and a plan with an action keeps its faults', () => {
+  test("explore keeps the types of a plan's periodic faults, and changes no fault of a plan with a custom action", () => {
     expect(faultsOf(plansOf(swarmSpaceOf('nemesis: [{ fault: pause, every: 3s, for: 1s }]'), 5))).toEqual([
       'pause',
     ]);
@@ -135,7 +135,7 @@ explore:
       fast: { system.args: [--no-sync], expect: invalid }
 `;
 
-  test('a variant applies its setting together with its own faults', () => {
+  test('a configuration variant in explore applies its setting together with its own faults', () => {
     const plans = plansOf(swarmSpaceOf(VARIANTS), 12);
     expect(distinctValues(plans.map((plan) => `${plan.system.args} ${faultsOf([plan])}`))).toEqual([
       '--no-sync pause',
@@ -143,7 +143,7 @@ explore:
     ]);
   });
 
-  test('--variant and --set exclude the variants that contradict them', () => {
+  test('--variant and --set exclude the configuration variants that contradict them', () => {
     const pinned = swarmSpaceOf(VARIANTS, [], { pinned: { durability: 'fast' } });
     const set = swarmSpaceOf(VARIANTS, ['system.args=[--no-sync]'], { fixed: ['system.args'] });
     for (const space of [pinned, set])
@@ -153,7 +153,7 @@ explore:
     );
   });
 
-  test('--variant can select a dimension that exists only within one choice', () => {
+  test('--variant can select a configuration variant that is nested inside another variant', () => {
     const nested = '{ explore.variants.length: { short: { time: 2s }, long: { time: 9s } } }';
     const text = `explore: { variants: { a: { plain: {}, timed: ${nested} } } }`;
     const plans = plansOf(swarmSpaceOf(text, [], { pinned: { length: 'long' } }));
@@ -163,7 +163,7 @@ explore:
     );
   });
 
-  test('a violation counts as known in a variant that expects it', async () => {
+  test('explore counts a violation as known in a configuration variant that expects it', async () => {
     const { tally } = await runExploration(swarmSpaceOf(VARIANTS), (plan) =>
       plan.onViolation === 'continue' ? invalidSeed('lost') : judgedSeed(),
     );
@@ -173,14 +173,19 @@ explore:
   test.each([
     ['[]', ['do']],
     ['[pause]', ['do', 'pause']],
-  ])('the faults of a variant are in every seed, also with explore.faults: %s', (faults, expected) => {
-    const choice = '{ nemesis: [{ fault: do, run: compact, every: 2s }] }';
-    const plans = plansOf(swarmSpaceOf(`explore: { faults: ${faults}, variants: { a: { b: ${choice} } } }`));
-    expect(faultsOf(plans)).toEqual(expected);
-    expect(plans.filter((plan) => !faultsOf([plan]).includes('do'))).toEqual([]);
-  });
+  ])(
+    'the faults of a configuration variant are in every seed, also with explore.faults: %s',
+    (faults, expected) => {
+      const choice = '{ nemesis: [{ fault: do, run: compact, every: 2s }] }';
+      const plans = plansOf(
+        swarmSpaceOf(`explore: { faults: ${faults}, variants: { a: { b: ${choice} } } }`),
+      );
+      expect(faultsOf(plans)).toEqual(expected);
+      expect(plans.filter((plan) => !faultsOf([plan]).includes('do'))).toEqual([]);
+    },
+  );
 
-  test('a sampled subset is never empty, and optional faults are sometimes left out', () => {
+  test('the random subsets that explore samples are never empty, and optional faults are sometimes left out', () => {
     const plans = plansOf(
       swarmSpaceOf(`
 explore:
@@ -198,13 +203,13 @@ explore:
     ['nemesis: [{ fault: do, run: compress, every: 1s }]', /compress/],
     ['subsets: { system.argz: [a] }', /argz/],
     ['variants: { a: { b: { seed: 2 } } }', /a path other than/],
-  ])('%s is rejected before any seed runs', (field, message) => {
+  ])('explore rejects %s before any seed runs', (field, message) => {
     expect(() => swarmSpaceOf(`explore: { ${field} }`)).toThrow(message);
   });
 });
 
 describe('findings', () => {
-  test('a known violation does not hide a new one in the same run, and only the first folder of each is kept', async () => {
+  test('a known violation does not hide a new one in the same run, and only the first run folder of each is kept', async () => {
     const discarded: string[] = [];
     const { tally, failures, known } = await runExploration(
       swarmSpaceOf(''),
@@ -266,7 +271,7 @@ test('once a host has completed one seed, every later seed tries it before the f
   expect(outcomes.map((outcome) => 'fallback' in outcome)).toEqual([false, true, true, true, true, false]);
 });
 
-test('steering tries every pair of variants early', { tags: ['deep'] }, async () => {
+test('guided exploration tries every pair of configuration variants early', { tags: ['deep'] }, async () => {
   const space = swarmSpaceOf(`explore:
   faults: []
   variants:
@@ -279,7 +284,7 @@ test('steering tries every pair of variants early', { tags: ['deep'] }, async ()
 });
 
 test(
-  'steering gives each choice the same share of seeds, however many combinations it has',
+  'guided exploration gives each configuration variant the same share of seeds, however many combinations it has',
   { tags: ['deep'] },
   async () => {
     const space = swarmSpaceOf(`explore:

@@ -37,7 +37,7 @@ test('each campaign adds a line to the trend file, and is compared with the prev
   ]);
 });
 
-test('a value that was removed from the plan is not reported as covered', () => {
+test('the coverage trend does not report a value that was removed from the plan as newly covered', () => {
   appendCampaign({ 'nodes 7': 0 });
   expect(appendCampaign({}).gained).toEqual([]);
 });
@@ -57,7 +57,7 @@ test.each<[string, (text: string) => string]>([
   ['CRLF', (text) => text.replaceAll('\n', '\r\n')],
   ['no last line end', (text) => text.trimEnd()],
   ['blank lines', (text) => `\n${text} \n`],
-])('a file saved with %s can be appended to', (_, saved) => {
+])('a coverage trend file saved with %s can be appended to', (_, saved) => {
   appendCampaign({ crash: 0 });
   writeFileSync(trendFile, saved(readFileSync(trendFile, 'utf8')));
   expect(appendCampaign({ crash: 1 }).gained).toEqual(['crash']);

@@ -39,7 +39,7 @@ test('overlapping faults count as a covered pair, and consecutive ones do not', 
 describe('values and faults', () => {
   const missing = (): VariationCoverage => new VariationCoverage(buildSpace(plan, catalogue));
 
-  test('coverage counts the seeds of each value and fault, and a sampled value counts as covered', () => {
+  test("a campaign's coverage counts the seeds of each plan setting and fault, and a sampled value counts as covered", () => {
     const meetings = missing();
     const space = buildSpace(plan, catalogue);
     for (let seed = 0; seed < 200; seed++)
@@ -51,7 +51,7 @@ describe('values and faults', () => {
     expect([...seeds].filter(([name, count]) => !/crash|pause|disk/.test(name) && count === 0)).toEqual([]);
   });
 
-  test('the options suggested for an uncovered value select exactly that value', () => {
+  test('the command-line options that explore suggests for an untested plan setting select exactly that setting', () => {
     for (const { name, kind, reach } of missing().all) {
       if (kind !== 'value') continue;
       const set = reach.replace(/^--set /, '').replace(/^'(.*)'$/, '$1');
@@ -69,7 +69,7 @@ describe('values and faults', () => {
   });
 });
 
-test('the search for an unreached mark first changes an option and then adds a fault', async () => {
+test('to reach a missed coverage mark, explore first changes a system option and then adds a fault', async () => {
   const runner = {
     run: ({ system, nemesis }: Plan) =>
       Promise.resolve({

@@ -50,7 +50,7 @@ function roundTrip(plan: Plan): Plan {
 describe.each(Object.entries(BASE_PLANS))('%s', (_, text) => {
   const space = buildSpace(planFrom(text), catalogue);
 
-  test('every variation is a plan that can be saved, read again and run', () => {
+  test('every variation that explore generates is a plan that can be saved, read again and run', () => {
     fc.assert(
       fc.property(seedArbitrary, (seed) => {
         const plan = planForVariation(space, drawVariation(space, seed), seed);
@@ -62,7 +62,7 @@ describe.each(Object.entries(BASE_PLANS))('%s', (_, text) => {
     );
   });
 
-  test('every mutation, also of another mutation, is a plan that can be saved, read again and run', () => {
+  test('every plan that explore mutates, once or repeatedly, can be saved, read again and run', () => {
     fc.assert(
       fc.property(seedArbitrary, seedArbitrary, seedArbitrary, (parent, child, grandchild) => {
         const one = mutate(space, drawVariation(space, parent), child);
@@ -73,7 +73,7 @@ describe.each(Object.entries(BASE_PLANS))('%s', (_, text) => {
     );
   });
 
-  test('the same seed gives the same variation', () => {
+  test('explore generates the same plan variation for the same seed', () => {
     fc.assert(
       fc.property(seedArbitrary, (seed) => {
         const again = buildSpace(planFrom(text), catalogue);
@@ -92,7 +92,7 @@ const countDistinct = <T>(values: readonly T[]): number =>
   new Set(values.map((value) => JSON.stringify(value))).size;
 
 describe('what varies', () => {
-  test('variations stay within the given ranges and lists, ends included, and change nothing else', () => {
+  test('plan variations stay within the given ranges and lists, ends included, and change nothing else', () => {
     const all = drawPlans(BASE_PLANS.everything);
     const within = (values: readonly number[], min: number, max: number): void => {
       expect(Math.min(...values)).toBeGreaterThanOrEqual(min);
@@ -133,7 +133,7 @@ describe('what varies', () => {
     expect(all.some(({ ops }) => 'put' in ops)).toBe(false);
   });
 
-  test('ranges are sampled log-uniformly, so 1 to 100 is as likely as 100 to 10,000', () => {
+  test('explore samples ranges log-uniformly, so 1 to 100 is as likely as 100 to 10,000', () => {
     const rates = drawPlans(`${SMALL}explore: { rate: { min: 1/s, max: 10000/s } }\n`, 2000).map(
       ({ rate }) => rate,
     );
@@ -142,7 +142,7 @@ describe('what varies', () => {
     expect(Math.abs(below - 1000)).toBeLessThan(160);
   });
 
-  test('by default, sizes, clients, rate, keys, faults and functions vary, but nothing that could fail a correct system', () => {
+  test('by default, explore varies sizes, clients, rate, keys, faults and operations, but nothing that fails a correct system', () => {
     const all = drawPlans(SMALL);
     expect(new Set(all.map(({ nodes }) => nodes))).toEqual(new Set([3, 4, 5]));
     for (const part of ['clients', 'rate', 'keys', 'opTimeout', 'ops', 'nemesis'] as const)
@@ -163,7 +163,7 @@ describe('what varies', () => {
     }
   });
 
-  test("a variation keeps the plan's own faults unchanged", () => {
+  test("a variation that explore generates keeps the plan's own faults unchanged", () => {
     const own = planFrom(BASE_PLANS['its own faults']).nemesis;
     for (const { nemesis } of drawPlans(BASE_PLANS['its own faults'], 50)) expect(nemesis).toEqual(own);
   });
@@ -179,7 +179,7 @@ describe('what varies', () => {
     expect(() => buildSpace(planFrom(text), catalogue)).toThrow(UnexplorableError);
   });
 
-  test('changing the range of one dimension does not change the others', () => {
+  test('changing the explored range of one setting does not change the values sampled for the others', () => {
     const [a, b] = [drawPlans(SMALL, 50), drawPlans(`${SMALL}explore: { keys: 7, clients: [1, 2] }\n`, 50)];
     expect(b.map(({ rate, ops, nemesis }) => ({ rate, ops, nemesis }))).toEqual(
       a.map(({ rate, ops, nemesis }) => ({ rate, ops, nemesis })),
@@ -194,7 +194,7 @@ describe('the required number of operations', () => {
   };
   const text = `${SMALL}require: { okOps: 400 }\n`; // the plan invokes 2000 operations
 
-  test("the required number of operations is proportional to the invoked ones, and at most the plan's value", () => {
+  test("explore scales the required number of successful operations with the load, up to the plan's own value", () => {
     expect(okOps(text, 200, 10_000)).toBe(400);
     expect(okOps(text, 50, 10_000)).toBe(100);
     expect(okOps(text, 50, 5_000)).toBe(50);
@@ -204,7 +204,7 @@ describe('the required number of operations', () => {
 });
 
 describe('a mutation', () => {
-  test("a mutation keeps most of its parent's settings", () => {
+  test("a plan that explore mutates keeps most of the original plan's settings", () => {
     const space = buildSpace(planFrom(BASE_PLANS.everything), catalogue);
     for (let seed = 0; seed < 100; seed++) {
       const parent = drawVariation(space, seed);
@@ -218,13 +218,13 @@ describe('a mutation', () => {
   });
 });
 
-test('variations never use a function to which the plan gives no weight', () => {
+test('explore never generates an operation type to which the plan gives no weight', () => {
   const functions = (text: string): string[] => Object.keys(buildSpace(planFrom(text), catalogue).ops).sort();
   expect(functions(SMALL.replace('keys: 3', 'keys: 3, ops: { get: 2, put: 1 }'))).toEqual(['get', 'put']);
   expect(functions(SMALL)).toEqual(['append', 'cas', 'delete', 'get', 'put']);
 });
 
-test('a variation with a compare-and-set also has a function that writes', () => {
+test('a plan that explore generates with compare-and-set also has an operation that writes', () => {
   const space = buildSpace(planFrom(SMALL), catalogue);
   const drawn = Array.from({ length: 200 }, (_, seed) => drawVariation(space, seed).ops);
   const withCas = drawn.filter((ops) => 'cas' in ops);

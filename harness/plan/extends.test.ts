@@ -43,7 +43,7 @@ test('`extends` merges mappings, replaces lists and weights, removes a field wit
   expect(merged.settle).toBeUndefined();
 });
 
-test('`extends` prefers later bases, follows chains, and drops an alternative that the plan replaces', async () => {
+test("`extends` prefers later base plans, follows chains, and drops a base's field if the plan sets a mutually exclusive one", async () => {
   const folder = folderWith({
     'base.yaml': BASE_PLAN,
     'middle.yaml': 'extends: base.yaml\ntime: 9s\nseed: 1',

@@ -30,14 +30,14 @@ function createFiles(...names: readonly string[]): void {
 const findPlansFor = (...asked: readonly string[]) => findPlans(asked, ['faultline', 'plan']);
 
 describe('with no plan named', () => {
-  test('the default file takes precedence over plans/', () => {
+  test('the default plan file takes precedence over plans/', () => {
     createFiles('plans/a.yaml', 'plan.yml');
     expect(findPlansFor()).toEqual(['plan.yml']);
     createFiles('faultline.yaml');
     expect(findPlansFor()).toEqual(['faultline.yaml']);
   });
 
-  test('without a default file, all plans directly in plans/ are selected', () => {
+  test('without a default plan file, all plans directly in plans/ are selected', () => {
     expect(findPlansFor()).toEqual([]);
     createFiles('plans/b.yaml', 'plans/a.yml', 'plans/bugs/c.yaml', 'other.yaml');
     expect(findPlansFor()).toEqual(['plans/a.yml', 'plans/b.yaml']);
@@ -53,7 +53,7 @@ test('a folder argument selects the plans in it and ignores other YAML files', (
   expect(findPlansFor('all')).toEqual(['all/x/one.yaml', 'all/y/two.yaml']);
 });
 
-test('a name refers to a user plan first, then to a built-in one', () => {
+test('a plan name on the command line refers to a user plan first, then to a built-in one', () => {
   const shipped = shippedPlans()!;
   expect(findPlansFor('raft-kv')).toEqual([join(shipped, 'raft-kv.yaml')]);
   expect(findPlansFor('bugs/gfs/no-checksum')).toEqual([join(shipped, 'bugs', 'gfs', 'no-checksum.yaml')]);

@@ -9,7 +9,7 @@ function formatPlanText(text: string, set: readonly string[] = []): string {
   return 'plan' in resolved ? 'a plan' : formatProblems(resolved.problems);
 }
 
-test('a problem is formatted with its location, in a file or in an option', () => {
+test('a plan error is formatted with its location, in a file or in an option', () => {
   const text = `system: { name: raft-kv }
 workload: { name: kv }
 nemesis:
@@ -69,7 +69,7 @@ test('escape sequences of a plan, a file name or an option never reach the termi
   expect(shown.replaceAll('\n', '')).not.toMatch(/[\p{Cc}\p{Cf}]/u);
 });
 
-test('the caret is aligned after tabs and escaped characters', () => {
+test('the caret under a plan error is aligned after tabs and escaped characters', () => {
   const text = 'system: { name: raft-kv }\nworkload: { name: kv }\nchecks: [\t"\u0007", x]\n';
   expect(
     formatPlanText(text)
@@ -85,7 +85,7 @@ test('the caret is aligned after tabs and escaped characters', () => {
   ]);
 });
 
-test('problems are grouped by file, and their number is limited', () => {
+test('plan errors are grouped by file, and their number is limited', () => {
   const problem = { line: undefined, column: undefined, path: '', message: 'file not found' };
   const many = Array.from({ length: 60 }, (_, i) => ({ ...problem, file: `${i % 2}.yaml` }));
   const text = formatProblems(many);
@@ -94,7 +94,7 @@ test('problems are grouped by file, and their number is limited', () => {
   expect(formatProblems([])).toBe('');
 });
 
-test('problems are formatted with the colours that the caller supplies', () => {
+test('plan errors are formatted with the colours that the caller supplies', () => {
   const paint = (name: string) => (text: string) => `<${name}>${text}</${name}>`;
   const problems = [
     { file: 'p', line: 1, column: 1, path: 'seed', message: 'no', excerpt: { text: 'x', length: 1 } },

@@ -37,7 +37,7 @@ function errorsOf(text: string): string {
     : '';
 }
 
-test('nodes are named after their kinds', () => {
+test('nodes are named after the node groups (`kinds`) that the plan declares', () => {
   const plan = planOf(PLAN_WITH_KINDS);
   const { nodes, clientNodes, groups } = planTopology(plan);
   expect(nodes).toEqual(['eu-1', 'eu-2', 'us-1', 'volume1', 'volume2', 'front1']);
@@ -47,7 +47,7 @@ test('nodes are named after their kinds', () => {
   expect(plan.nemesis[3]).toMatchObject({ to: resolve('somewhere/v2') });
 });
 
-test('a schedule can name nodes, processes and links', () => {
+test('a fault schedule can name nodes, processes and links', () => {
   const schedule = `schedule:
   - { at: 1s, for: 1s, fault: partition, links: [eu-1<>us-1, volume1-volume2, clients>front1] }
   - { at: 1s, for: 1s, fault: crash, nodes: [front1.s3, eu-1] }
@@ -75,7 +75,7 @@ test.each([
   ['target: eu-2', 'target: eu-3', /unknown target `eu-3`/],
   ['target: eu-2', 'target: n1', /no node `n1`/],
   ["http: 'GET :80/'", 'send: stat', /status.port: missing field `port`/],
-])('changing %j to %j in a plan with kinds is reported as an error', (from, to, expected) => {
+])('changing %j to %j in a plan with several kinds of node is reported as an error', (from, to, expected) => {
   expect(PLAN_WITH_KINDS).toContain(from);
   expect(errorsOf(PLAN_WITH_KINDS.replace(from, to))).toMatch(expected);
 });

@@ -46,7 +46,7 @@ test('a similar name is suggested for a missing plan file', () => {
   expect(problemAt(join(folder, 'nowhere', 'p.yaml')).message).toBe('file not found');
 });
 
-test('a folder, a device or an invalid path is reported as such instead of being read', () => {
+test('a folder, a device or an invalid path given as a plan is reported as such instead of being read', () => {
   mkdirSync(join(folder, 'plans'));
   expect(problemAt(join(folder, 'plans')).message).toBe('this is a directory');
   expect(problemAt('/dev/zero').message).toBe('this is a device');
@@ -61,7 +61,7 @@ test.skipIf(process.getuid?.() === 0)('a plan file without read permission is re
   expect(problemAt(file).message).toBe('permission denied');
 });
 
-test('bytes that are not UTF-8 are reported with their position', () => {
+test('bytes in a plan file that are not UTF-8 are reported with their position', () => {
   const latin1 = Buffer.from(`${VALID_PLAN}name: caf\u00e9\n`, 'latin1');
   expect(problemOf(latin1)).toMatchObject({ line: 3, column: 10, message: 'the file is not valid UTF-8' });
 });
@@ -108,13 +108,13 @@ test.each([
     /typographic quote \(U\+201C\)/,
   ],
   ['a merge key', `${VALID_PLAN}<<: { seed: 3 }\n`, 3, 1, /^merge keys \(`<<`\) are not supported/],
-])('%s is named as the cause of a syntax error', (_, text, line, column, message) => {
+])("%s is named as the cause of a plan's syntax error", (_, text, line, column, message) => {
   const problem = problemOf(text);
   expect(problem).toMatchObject({ line, column });
   expect(problem.message).toMatch(message);
 });
 
-test('typographic characters are allowed inside strings and comments', () => {
+test("typographic characters are allowed inside a plan's strings and comments", () => {
   expect(problemOf(`${VALID_PLAN}name: "a\u00a0b" # \u201cquoted\u201d\n`).message).toMatch(
     /^expected a name made of/,
   );

@@ -53,7 +53,7 @@ describe('YAML syntax', () => {
     ['__proto__', `${VALID_PLAN}__proto__: { seed: 1 }\n`],
   ])('invalid YAML is reported: %s', (_, text) => expect(problemsOf(text)).toMatchSnapshot());
 
-  test('the number of reported errors is limited', () => {
+  test('the number of errors reported for a plan is limited', () => {
     const fields = Array.from({ length: 600 }, (_, i) => `x${i}: 1\n`).join('');
     expect(problemsWithFields(fields).split('\n').slice(-1)).toEqual([
       '503:1  100 more errors are not listed',
@@ -313,7 +313,7 @@ describe('schedule', () => {
     `);
   });
 
-  test('a schedule may have a fault that ends with the run, an instant crash and links to clients', () => {
+  test('a fault schedule may have a fault that ends with the run, an instant crash and links to clients', () => {
     const faults = [
       '{ at: 29s, for: 1s, fault: pause, nodes: [n5] }',
       '{ at: 1s, for: 0, fault: crash, nodes: [n1] }',
@@ -452,7 +452,7 @@ describe('the explore section', () => {
     expect(problemsWithFields(`explore: ${explore}\n`)).toContain(problem),
   );
 
-  test('required marks must be known and the list must not be empty', () => {
+  test("a plan's list of required coverage marks must name known marks and must not be empty", () => {
     expect(problemsWithFields('require: { marks: [leadr] }\n')).toContain('unknown mark `leadr`');
     expect(problemsWithFields('require: { marks: [] }\n')).toContain('at least one mark');
     expect(problemsWithFields('require: { marks: [leader] }\n')).toBe('a plan');

@@ -26,7 +26,7 @@ test.each([
   'nemesis: [{ fault: crash, on: { during: action } }]',
   'startup: { forming: [{ fault: partition, target: n1, after: 0s }], preparing: [] }',
   "schedule: [{ fault: crash, at: 0s, on: { after: sync, file: '#.wal' }, for: 1s, nodes: [n1] }]",
-])('the moment %s is saved and read back unchanged', (faults) => {
+])('the fault trigger %s is saved and read back unchanged', (faults) => {
   const resolved = resolveFaults(faults);
   if ('problems' in resolved) throw new Error(JSON.stringify(resolved.problems));
   for (const entry of resolved.plan.nemesis) expect(entry).toMatchObject({ target: 'trigger' });
@@ -48,13 +48,13 @@ test.each([
   ['{ during: action, bytes: 9 }', 'takes no `bytes`'],
   ['{ after: role-change, to: laeder }', 'did you mean `leader`'],
   ['{ before: sync, files: a }', 'unknown field `files`'],
-])('the moment `on: %s` is rejected', (moment, message) => {
+])('the fault trigger `on: %s` is rejected', (moment, message) => {
   expect(JSON.stringify(resolveFaults(`nemesis: [{ fault: crash, on: ${moment} }]`))).toMatch(
     new RegExp(`"problems".*${message}`),
   );
 });
 
-test('on a host without disk faults, only the moment after a reply is accepted', () => {
+test('a host without disk faults accepts a fault trigger after a reply, but none on a file operation', () => {
   const on = (moment: string) =>
     resolveFaults(`nemesis: [{ fault: crash, on: ${moment} }]`, 'raft-kv', 'sim');
   expect(on('{ after: reply }')).toHaveProperty('plan');

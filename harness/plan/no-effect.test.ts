@@ -56,7 +56,7 @@ test('a plan with more than 120 nodes is rejected on host proxies', () => {
   expect(problemsOf(plan('netns', 121))).toBe('');
 });
 
-test('openAhead is refused for a workload without streams', () => {
+test('a plan that sets `openAhead` is refused if its workload has no watch streams', () => {
   const plan = (name: string) =>
     resolvePlan(
       `{ system: { name: etcd }, workload: { name: ${name}, openAhead: 9 } }`,

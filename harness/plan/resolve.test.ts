@@ -223,7 +223,7 @@ test.each([
   expect(planOf(MINIMAL_PLAN, {}, file).name).toBe(name),
 );
 
-test('empty fields are treated as absent', () => {
+test('empty plan fields are treated as absent', () => {
   const plan = planOf(
     'system:\n  name: raft-kv\n  bugs:\n  # - stale-read\n  options:\nworkload: { name: kv }\nnemesis:\n  # later\n',
   );
@@ -231,7 +231,7 @@ test('empty fields are treated as absent', () => {
 });
 
 describe('overrides', () => {
-  test('overrides can change, add and remove fields', () => {
+  test('command-line overrides can change, add and remove plan fields', () => {
     const plan = planOf(FULL_PLAN, {
       set: [
         'workload.rate=1000/s',
@@ -255,7 +255,7 @@ describe('overrides', () => {
     expect(plan).toMatchObject({ require: { okOps: 5 }, seed: 7, time: 90_000 });
   });
 
-  test('overrides create missing fields', () => {
+  test('command-line overrides create missing plan fields', () => {
     const plan = planOf(MINIMAL_PLAN, {
       set: ['require.okOps=9', 'nemesis.0.fault=pause', 'system.options.preVote=false'],
     });
@@ -263,7 +263,7 @@ describe('overrides', () => {
     expect(plan.system.options['preVote']).toBe(false);
   });
 
-  test('an override can fix an error in the file', () => {
+  test('a command-line override can fix an error in the plan file', () => {
     expect(planOf(`${MINIMAL_PLAN}time: 5 apples\n`, { time: '5s' }).time).toBe(5000);
   });
 });
@@ -322,7 +322,7 @@ describe('any text gives a plan or a problem with a location', () => {
     put: scrap,
   });
 
-  test('a randomly edited plan resolves or gives a problem with a location', () => {
+  test('a randomly edited plan resolves or gives an error with a location', () => {
     fc.assert(
       fc.property(fc.array(edit, { minLength: 1, maxLength: 4 }), (edits) => {
         const text = edits.reduce(
@@ -335,14 +335,14 @@ describe('any text gives a plan or a problem with a location', () => {
     );
   });
 
-  test('random text resolves or gives a problem with a location', () => {
+  test('random text given as a plan resolves or gives an error with a location', () => {
     fc.assert(
       fc.property(fc.array(scrap, { maxLength: 30 }), (scraps) => expectInvariants(scraps.join(''), {})),
       { numRuns: caseCount(300) },
     );
   });
 
-  test('a plan with arbitrary values resolves or gives a problem with a location', () => {
+  test('a plan with arbitrary values resolves or gives an error with a location', () => {
     const words = fc.constantFrom(...(FULL_PLAN.match(/[\w-]+/g) ?? []));
     const value = fc.letrec((tie) => ({
       any: fc.oneof(
@@ -359,7 +359,7 @@ describe('any text gives a plan or a problem with a location', () => {
     );
   });
 
-  test('a plan with arbitrary overrides resolves or gives a problem with a location', () => {
+  test('a plan with arbitrary overrides resolves or gives an error with a location', () => {
     const paths = fc.constantFrom(
       'system',
       'system.bugs',
@@ -439,7 +439,7 @@ nemesis:
   const timings = (text: string, overrides: Overrides) =>
     planOf(text, overrides).nemesis.map(({ timing }) => ('after' in timing ? timing.after : undefined));
 
-  test('with a shorter time, faults that would start too late are moved earlier, with a notice', () => {
+  test('when --time shortens a run, faults that would start too late are moved earlier, with a notice', () => {
     expect(timings(LATE, { time: '6s' })).toEqual([1000, 2200, 1200, undefined]);
     const resolved = resolvePlan(LATE, 'late.yaml', { time: '6s' }, catalogue);
     expect(resolved).toMatchObject({
@@ -447,7 +447,7 @@ nemesis:
     });
   });
 
-  test('with a shorter time, faults that still fit are not moved', () => {
+  test('when --time shortens a run, faults that still fit are not moved', () => {
     expect(timings(LATE, { time: '12s' })).toEqual([undefined, undefined, 6000, undefined]);
   });
 
@@ -456,7 +456,7 @@ nemesis:
     expect(resolved).toHaveProperty('problems');
   });
 
-  test('with a shorter time, listed faults keep their order', () => {
+  test('when --time shortens a run, listed faults keep their order', () => {
     const text = `${MINIMAL_PLAN}time: 10s\nschedule:\n  - { at: 2s, for: 1s, fault: pause, nodes: [n1] }\n  - { at: 8s, for: 2s, fault: pause, nodes: [n2] }\n`;
     expect(planOf(text, { time: '5s' }).schedule).toMatchObject([
       { at: 1000, until: 1500 },

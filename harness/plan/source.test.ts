@@ -20,7 +20,7 @@ test.each(['[', '{a: ', '- ', '? '])(
   },
 );
 
-test('the same text is parsed only once, and each caller gets its own document', () => {
+test('the same plan text is parsed only once, and each caller gets its own document', () => {
   const text = 'name: parsed-once';
   const lexemes = countingLexemes();
   parseYaml(text).doc!.set('name', 'changed');

@@ -137,7 +137,7 @@ onViolation: continue
 `);
 });
 
-test('the explore section has one field per line', () => {
+test('a printed plan has one field per line in its explore section', () => {
   const explore: Exploration = {
     nodes: [3, 5],
     options: { electionTimeout: { min: 100, max: 1500 }, preVote: [true, false], snapshotEvery: [10] },
@@ -167,7 +167,7 @@ test('the explore section has one field per line', () => {
   expect('plan' in resolved && resolved.plan).toEqual({ ...plan, explore, require });
 });
 
-test('listed faults and operations take one line each', () => {
+test('a printed plan has one line for each listed fault and operation', () => {
   const links = (...texts: string[]) =>
     texts.map((text) => ({ from: text.split('>')[0]!, to: text.split('>')[1]! }));
   const about = '';

@@ -33,7 +33,7 @@ test.each([
     'checks: [{ transactions: serializable }]\nisolation: causal',
     /already set to `causal`/,
   ],
-])('%s is an error', (_, more, said) => {
+])('in a transactional plan, %s is an error', (_, more, said) => {
   expect(resolveWith(more)).toEqual([expect.stringMatching(said)]);
 });
 

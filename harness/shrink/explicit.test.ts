@@ -54,15 +54,18 @@ test.each([
     '{ fault: partition, shape: isolate-leader, every: 1500ms, for: 600ms }',
   ],
   ['that overlap', '{ fault: pause, every: 1200ms, for: 400ms }, { fault: crash, every: 900ms, for: 100ms }'],
-])('an explicit plan with faults %s repeats the same operations, results and times', async (_, nemesis) => {
-  // Some clients must have continued under new process numbers, to test that they are still recognized.
-  expect(await expectSame(nemesis)).toBeGreaterThan(0);
-});
+])(
+  "a plan that lists a run's operations and its faults %s repeats the same operations, results and times",
+  async (_, nemesis) => {
+    // Some clients must have continued under new process numbers, to test that they are still recognized.
+    expect(await expectSame(nemesis)).toBeGreaterThan(0);
+  },
+);
 
-test('an explicit plan repeats faults that were triggered by a mark', () =>
+test("a plan that lists a run's operations and faults repeats faults that were triggered by a coverage mark", () =>
   expectSame('{ fault: crash, target: trigger, on: leader, every: 1s, for: 100ms }'));
 
-test('an explicit plan round-trips through a file', async () => {
+test("a plan that lists a run's operations and faults round-trips through a file", async () => {
   const plan = randomPlan(1, '{ fault: partition, every: 1s, for: 500ms }');
   const explicit = explicitPlan({ plan, run: await simulate(plan) });
   // `rate` and `ops` have no effect on listed operations, so they are not saved and come back as defaults.
@@ -73,7 +76,7 @@ test('an explicit plan round-trips through a file', async () => {
   });
 });
 
-test('operations on streams stay generated, because a plan cannot list them', async () => {
+test('shrinking leaves a workload with watch streams randomly generated, because a plan cannot list such operations', async () => {
   const plan = randomPlan(1, '{ fault: pause, every: 2s, for: 200ms }');
   const run = await simulate(plan);
   const history = run.history.map((op) => (op.key === 'k2' ? { ...op, key: 's1' } : op));

@@ -111,24 +111,24 @@ describe('retrying with another network seed', () => {
           lucky(plan.seeds.network ?? 0)),
     );
 
-  test('a candidate that fails only with another network seed is kept with that seed', async () => {
+  test('shrinking keeps a smaller plan that fails only with another network seed, together with that seed', async () => {
     const { smallest } = await runShrink(initialPlan, { judge: flaky((draw) => draw === 7) });
     expect(smallest.plan.workload.operations).toHaveLength(2);
     expect(smallest.plan.seeds.network).toBe(7);
   });
 
-  test('no other network seed is tried if the first one fails', async () => {
+  test('shrinking keeps the original network seed if the smaller plan still fails with it', async () => {
     const { smallest } = await runShrink(initialPlan, { judge: flaky((draw) => draw === 0) });
     expect(smallest.plan.seeds).toEqual({});
   });
 
-  test('the plan keeps its seeds if no other network seed helps', async () => {
+  test('shrinking leaves the plan and its seeds unchanged if no network seed makes a smaller plan fail', async () => {
     const { smallest, minimal, steps } = await runShrink(initialPlan, { judge: flaky(() => false) });
     expect(smallest.plan).toEqual(initialPlan);
     expect([minimal, steps]).toEqual([true, []]);
   });
 
-  test('no candidate is run twice with the same seeds', async () => {
+  test('shrinking never runs a candidate plan twice with the same seeds', async () => {
     const seen = new Set<string>();
     await runShrink(initialPlan, {
       judge: (plan) => {
@@ -143,7 +143,7 @@ describe('retrying with another network seed', () => {
   });
 });
 
-test('a candidate with a different violation or an unknown verdict is not accepted', async () => {
+test('shrinking rejects a candidate plan with a different violation or an unknown verdict', async () => {
   const { smallest } = await runShrink(initialPlan, {
     judge: (plan) => {
       if (hasAllThreeCauses(plan)) return runOf(plan, 'invalid');
@@ -156,7 +156,7 @@ test('a candidate with a different violation or an unknown verdict is not accept
   expect(smallest.plan.workload.operations).toHaveLength(2);
 });
 
-test('when the time limit is reached, the smallest plan so far is kept and is not called minimal', async () => {
+test('when shrinking reaches its time limit, the smallest plan so far is kept and is not called minimal', async () => {
   let left = 6;
   const { smallest, minimal, runs } = await runShrink(initialPlan, {
     judge: (plan) => resultOf(plan, hasAllThreeCauses(plan)),
@@ -168,7 +168,7 @@ test('when the time limit is reached, the smallest plan so far is kept and is no
   expect(smallest.plan.schedule!.length).toBeLessThan(3);
 });
 
-test('Ctrl-C during a run keeps the smallest plan so far, whatever the result of that run', async () => {
+test('Ctrl-C during shrinking keeps the smallest plan so far, whatever the result of the interrupted run', async () => {
   const stop = new AbortController();
   let runs = 0;
   const { smallest } = await runShrink(initialPlan, {

@@ -17,7 +17,7 @@ test('a check without a verdict does not count as reproducing a finding', () => 
   expect(findingNamed({ checks }, 'set: lost element')).toBeUndefined();
 });
 
-test('a finding counts as reproduced among other findings of its check, but not by another kind or check', () => {
+test('shrinking counts a finding as reproduced if it recurs among others, but not if only another kind or check fails', () => {
   expect(
     findingNamed(
       runWithAnomalies('transactions', 'write skew', 'duplicate element'),

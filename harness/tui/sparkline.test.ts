@@ -17,7 +17,7 @@ test('a sparkline of two lines has twice the resolution', () => {
   ]);
 });
 
-test('adjacent cells of the same style are merged into one span', () => {
+test('adjacent sparkline cells of the same style are merged into one span', () => {
   const mixed: SparklineColumn[] = [
     { value: 1, style: 'chart' },
     { value: 1, style: 'shaded' },

@@ -67,7 +67,7 @@ test.each([
   ['invariants', 'valid', ['linearizable'], 'unknown', false],
   ['transactions', 'valid', [], 'valid', false],
 ] as const)(
-  'when a limit ends the check, a %s result of %s with the checks %j unfinished gives the verdict %s',
+  'when a time or memory limit ends `check`, a %s result of %s with the checks %j unfinished gives the verdict %s',
   (checker, verdict, pending, expected, isOmitted) => {
     const checks = [{ checker, verdict, summary: '', details: null }];
     const judged = { ops: 1, checks, torn: undefined, format: 'jsonl', changes: [] } as const;

@@ -43,7 +43,7 @@ async function completionsOf(...words: string[]): Promise<readonly string[]> {
 }
 
 describe('completions', () => {
-  test('commands and options are completed', async () => {
+  test('shell completion offers commands and options', async () => {
     expect(await completionsOf('')).toEqual(
       expect.arrayContaining(['run', 'check', 'explore', 'init', 'list']),
     );
@@ -52,18 +52,18 @@ describe('completions', () => {
     expect(await completionsOf('run', '--jo')).toEqual(['--jobs']);
   });
 
-  test('plan files are completed, also in folders, but not installed or unrelated files', async () => {
+  test('shell completion offers plan files, also in folders, but not installed or unrelated files', async () => {
     expect(await completionsOf('run', '')).toEqual(['plan.yaml', 'plans/a.yaml', 'plans/deep/b.yml']);
     expect(await completionsOf('validate', 'plan.yaml', 'plans/d')).toEqual(['plans/deep/b.yml']);
   });
 
-  test('run folders are completed newest first, and history files are completed for check', async () => {
+  test('shell completion offers run folders newest first, and history files for `check`', async () => {
     const runs = ['results/b/2026-01-02T000000Z-1', 'results/a/2026-01-01T000000Z-1'];
     expect(await completionsOf('replay', '')).toEqual(runs);
     expect(await completionsOf('check', '')).toEqual([...runs, 'old.jsonl']);
   });
 
-  test('names are completed for options and plan arguments', async () => {
+  test('shell completion offers the names of models, hosts and plan fields as arguments', async () => {
     expect(await completionsOf('check', 'old.jsonl', '--model', 'kv')).toEqual(['kv']);
     expect(await completionsOf('run', 'plan.yaml', '--host', '')).toEqual(HOSTS);
     expect(await completionsOf('run', 'plan.yaml', '--set', 'system.bugs')).toContain(
@@ -76,19 +76,19 @@ describe('completions', () => {
     expect(await completionsOf('complete', '')).toEqual(['bash', 'zsh', 'fish', 'powershell']);
   });
 
-  test('a value is completed after --option=, and a file if the option takes one', async () => {
+  test('shell completion offers a value after --option=, and a file if the option takes one', async () => {
     expect(await completionsOf('run', 'plan.yaml', '--host=s')).toEqual(['sim', 'stdio', 'ssh']);
     expect(await completionsOf('check', '--out')).toEqual([]);
     const { stdout } = await execa(process.execPath, [cliPath, 'complete', '--', 'run', '--out', '']);
     expect(stdout).toBe(':0');
   });
 
-  test('options are completed after a redirection, and a built-in name if no file matches', async () => {
+  test('shell completion offers options after a redirection, and a built-in name if no file matches', async () => {
     expect(await completionsOf('list', 'bugs', '>', 'notes.md', '--js')).toEqual(['--json']);
     expect(await completionsOf('run', 'raft-kv-c')).toEqual(['raft-kv-clock', 'raft-kv-crash']);
   });
 
-  test('nothing is suggested for an unknown command or value', async () => {
+  test('shell completion offers nothing for an unknown command or value', async () => {
     expect(await completionsOf('init', '')).toEqual([]);
     expect(await completionsOf('nonsense', '')).toEqual([]);
   });
@@ -118,7 +118,7 @@ done`;
   return bash.stdout.split('\n');
 }
 
-test('the bash script completes without executing typed text or writing files', async () => {
+test('the bash completion script works without executing typed text or writing files', async () => {
   writeFileSync(join(folder, 'notes.md'), 'mine');
   const answers = await bashCompletionsOf([
     'faultline run plans/',

@@ -60,7 +60,7 @@ describe.runIf(available)('faultline exec', () => {
   });
 
   test(
-    'a known finding passes and is skipped in JUnit, and does not hide another one',
+    'exec passes on a known finding and marks it as skipped in JUnit, but still fails on a new one',
     { tags: ['deep'] },
     async () => {
       const args = ['--seeds', '2', '--known', 'known.yaml', '--reporter', 'junit=junit.xml'];

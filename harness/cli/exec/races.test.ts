@@ -11,7 +11,7 @@ const SEARCH_ARGS = ['--seeds', '300', '--fail-fast'];
 const BUILD_WORKERS = 'cc -O2 -pthread -o workers workers.c counter.c';
 
 describe.runIf(canRun)('faultline exec with holds', { tags: ['deep'] }, () => {
-  test('exec names the line of a lost update, and the shrunk holds reproduce the failure', async () => {
+  test('exec names the source line of a lost update, and the thread delays left after shrinking reproduce it', async () => {
     const cwd = await buildFixtures(`${BUILD_WORKERS} -g`);
     const found = await faultlineIn(cwd, 'exec', ...SEARCH_ARGS, '--json', '--', './workers', 'threads');
     expect(found.stderr).toMatch(
@@ -31,7 +31,7 @@ describe.runIf(canRun)('faultline exec with holds', { tags: ['deep'] }, () => {
     expect([later.exitCode, later.stdout]).toEqual([0, expect.stringContaining('counter.c:7')]);
   });
 
-  test('exec names the file and address in a stripped program, and finds nothing with --no-holds', async () => {
+  test('exec locates a race in a stripped program by file and address, and finds none without thread delays (--no-holds)', async () => {
     const cwd = await buildFixtures(`${BUILD_WORKERS} -s`);
     const found = await faultlineIn(cwd, 'exec', ...SEARCH_ARGS, '--', './workers', 'forks');
     expect(found.stdout).toMatch(/ms at workers\+0x[\da-f]+, while (another process|other processes) ran/);
@@ -45,7 +45,7 @@ describe.runIf(canRun)('faultline exec with holds', { tags: ['deep'] }, () => {
     expect(stdout).toMatch(/^PASSED 60 seeds[^\n]*$/);
   });
 
-  test('exec holds threads only in the code that --holds-in names, and rejects a name that matches nothing', async () => {
+  test('exec delays threads only in the code that --holds-in names, and rejects a name that matches nothing', async () => {
     const cwd = await buildFixtures(BUILD_WORKERS);
     const exec = (name: string) =>
       faultlineIn(
@@ -69,21 +69,27 @@ describe.runIf(canRun)('faultline exec with holds', { tags: ['deep'] }, () => {
   test.each([
     ['own-code', 'the program notices breakpoints'],
     ['counting-spin-lock', 'a thread waited for a held thread in a loop'],
-  ])('exec passes the correct program "%s" without holds, and gives the reason', async (name, reason) => {
-    const cwd = await buildFixtures('cc -O2 -pthread -o correct correct.c');
-    const { stdout, exitCode } = await faultlineIn(
-      cwd,
-      'exec',
-      '--seeds',
-      '8',
-      '--limit',
-      '200ms',
-      '--',
-      './correct',
-      name,
-    );
-    expect([exitCode, stdout]).toEqual([0, expect.stringContaining(`ran without holds, because ${reason}`)]);
-  });
+  ])(
+    'exec passes the correct program "%s" without injecting thread delays, and gives the reason',
+    async (name, reason) => {
+      const cwd = await buildFixtures('cc -O2 -pthread -o correct correct.c');
+      const { stdout, exitCode } = await faultlineIn(
+        cwd,
+        'exec',
+        '--seeds',
+        '8',
+        '--limit',
+        '200ms',
+        '--',
+        './correct',
+        name,
+      );
+      expect([exitCode, stdout]).toEqual([
+        0,
+        expect.stringContaining(`ran without holds, because ${reason}`),
+      ]);
+    },
+  );
 
   test('exec slows down a loop that polls the clock, unless that makes the seed fail', async () => {
     const cwd = await buildFixtures('cc -O2 -pthread -o correct correct.c');
@@ -93,7 +99,7 @@ describe.runIf(canRun)('faultline exec with holds', { tags: ['deep'] }, () => {
     expect(timed.stdout).toMatch(/error: seconds[^]*without slowing busy loops:\n+PASSED/);
   });
 
-  test('exec slows down a spinning loop that signals keep interrupting, and its hash repeats', async () => {
+  test("exec slows down a spinning loop that signals keep interrupting, and the run's hash is reproducible", async () => {
     const cwd = await buildFixtures('cc -O2 -o spin preempted-spin.c');
     const run = () => faultlineIn(cwd, 'exec', '--seed', '1', '--json', '--', './spin');
     const [first, second] = [await run(), await run()];
@@ -125,7 +131,7 @@ describe.runIf(canRun)('faultline exec with holds', { tags: ['deep'] }, () => {
     },
   );
 
-  test.runIf(isInstalled('go'))('go-test finds a race with --holds', async () => {
+  test.runIf(isInstalled('go'))('go-test finds a race when --holds injects thread delays', async () => {
     const cwd = join(await buildFixtures(), 'go');
     const { stdout, exitCode } = await faultlineIn(
       cwd,
@@ -141,7 +147,7 @@ describe.runIf(canRun)('faultline exec with holds', { tags: ['deep'] }, () => {
   });
 
   test.runIf(isInstalled('c++')).each(['-O0', '-O2'])(
-    'exec names the line in a C++ lambda, not one in the standard library, with %s',
+    'exec locates a race at the line in a C++ lambda, not one in the standard library, with %s',
     async (level) => {
       const cwd = await buildFixtures(`c++ ${level} -g -pthread -o lambda lambda.cc`);
       const { stdout } = await faultlineIn(cwd, 'exec', ...SEARCH_ARGS, '--', './lambda');
@@ -213,7 +219,7 @@ describe.runIf(canRun)('plans with holds and failpoints', { tags: ['deep'] }, ()
     expect([exitCode, stdout]).toEqual([1, expect.stringContaining('on host lockstep')]);
   });
 
-  test('the fault hold delays one thread for its duration, and the run replays', async () => {
+  test('the `hold` fault delays one thread for the given duration, and the run replays exactly', async () => {
     const nemesis = [{ fault: 'hold', on: { enter: 'persist', nth: 3 }, for: '300ms', every: '1h' }];
     const faultline = await planned('-DFIXED', { nemesis });
     const { stdout, exitCode } = await faultline('run', 'plan.yaml');
@@ -221,7 +227,7 @@ describe.runIf(canRun)('plans with holds and failpoints', { tags: ['deep'] }, ()
     expect((await faultline('replay')).stdout).toContain('identical, byte for byte');
   });
 
-  test('a name in holds.in that matches nothing is an error', async () => {
+  test('a plan is rejected if `holds.in`, which selects the code where threads are delayed, matches nothing', async () => {
     const faultline = await planned('', { holds: { in: 'libnothing' }, time: '200ms' });
     const runs = await Promise.all(
       ['1', '2', '3'].map((seed) => faultline('run', 'plan.yaml', '--seed', seed)),
@@ -231,7 +237,7 @@ describe.runIf(canRun)('plans with holds and failpoints', { tags: ['deep'] }, ()
     );
   });
 
-  test('an unknown function is an error that suggests similar names', async () => {
+  test('a fault trigger on an unknown function is an error that suggests similar names', async () => {
     const faultline = await planned('', { nemesis: [{ fault: 'hold', on: { enter: 'presist' } }] });
     for (const command of ['validate', 'run']) {
       const { stderr, exitCode } = await faultline(command, 'plan.yaml');
@@ -251,13 +257,13 @@ describe.runIf(canRun)('plans with holds and failpoints', { tags: ['deep'] }, ()
       ['--set', 'system.command=[sh, -c, ./server]'],
       /only a run can tell/,
     ],
-  ])('validate accepts a function of %s', async (_, enter, options, output) => {
+  ])('validate accepts a fault trigger on a function of %s', async (_, enter, options, output) => {
     const faultline = await planned('', { nemesis: [{ fault: 'hold', on: { enter } }] });
     const { stdout, stderr, exitCode } = await faultline('validate', 'plan.yaml', ...options);
     expect([exitCode, stdout], stderr).toEqual([0, expect.stringMatching(output)]);
   });
 
-  test('explore runs a server that checks its own code without breakpoints, and reports no crash', async () => {
+  test('explore sets no breakpoints in a server that detects changes to its own code, and reports no crash', async () => {
     // The server has one value for all keys.
     const explore = { faults: [], keys: [1] };
     const faultline = await planned('-DFIXED -DCHECKS_CODE', { time: '300ms', explore });

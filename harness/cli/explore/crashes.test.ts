@@ -43,7 +43,7 @@ describe.skipIf(!available)('a program', { tags: ['deep'] }, () => {
     },
   );
 
-  test('a node that exits during a restart beside another fault is restarted again after the heal', async () => {
+  test('a node that exits while restarting during another fault is restarted again after the faults are healed', async () => {
     const { stdout, exitCode } = await faultline(
       'run',
       ...argsWithFailures("one-start, '{data}'"),

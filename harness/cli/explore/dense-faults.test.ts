@@ -39,7 +39,7 @@ describe.skipIf(hosts['lockstep']?.available !== true)('in lockstep', { tags: ['
     expect((await faultlineIn(folder, 'replay')).stdout).toContain('identical, byte for byte');
   });
 
-  test('holding a server after an accept makes the peer time out while it waits for the reply', async () => {
+  test('stalling a server after an accept makes the peer time out while it waits for the reply', async () => {
     await runWithField('nemesis', [
       { fault: 'hold', on: { after: 'accept', node: 'n2' }, for: '900ms', every: '1h' },
     ]);

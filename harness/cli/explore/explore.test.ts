@@ -54,7 +54,7 @@ function plan(text = PLAN): string {
 }
 
 describe('a correct system', () => {
-  test('exploring a correct system exits with 0, counts every seed and reports marks', async () => {
+  test('exploring a correct system exits with 0, counts every seed and reports coverage marks', async () => {
     const run = await faultline('explore', plan(), '--seeds', '4', '--json');
     const report = reportOf(run);
     expect(run.exitCode).toBe(0);
@@ -70,13 +70,17 @@ describe('a correct system', () => {
     expect(existsSync(join(folder, 'results', 'small'))).toBe(true);
   });
 
-  test('the text output lists reached and unreached marks', { tags: ['deep'] }, async () => {
-    const run = await faultline('explore', plan(), '--seeds', '2', '--set', 'explore.lanes=0', '--verbose');
-    expect(run.exitCode).toBe(0);
-    expect(run.stdout).toMatch(/^2 seeds, 0 violations, 2 valid$/m);
-    expect(run.stdout).toMatch(/^ {2}leader +2 +\d+ +a node won an election$/m);
-    expect(run.stdout).toMatch(/^ {2}torn-tail +never +a partially written log record/m);
-  });
+  test(
+    'the text output of explore lists reached and unreached coverage marks',
+    { tags: ['deep'] },
+    async () => {
+      const run = await faultline('explore', plan(), '--seeds', '2', '--set', 'explore.lanes=0', '--verbose');
+      expect(run.exitCode).toBe(0);
+      expect(run.stdout).toMatch(/^2 seeds, 0 violations, 2 valid$/m);
+      expect(run.stdout).toMatch(/^ {2}leader +2 +\d+ +a node won an election$/m);
+      expect(run.stdout).toMatch(/^ {2}torn-tail +never +a partially written log record/m);
+    },
+  );
 });
 
 describe('a seeded bug', () => {
@@ -152,7 +156,7 @@ test('explore exits with 2 and gives the reason if all seeds are unknown', { tag
 });
 
 test(
-  'the reason given for unknown seeds keeps the numbers of its example run',
+  "explore's reason for seeds with an unknown verdict keeps the numbers from its example run",
   { tags: ['deep'] },
   async () => {
     const run = await faultline('explore', plan(), '--seeds', '1', '--set', 'require.okOps=1000000');
@@ -162,7 +166,7 @@ test(
   },
 );
 
-test('Ctrl-C stops immediately and reports the partial result', { tags: ['deep'] }, async () => {
+test('Ctrl-C stops explore immediately and reports the partial result', { tags: ['deep'] }, async () => {
   const running = startCli('explore', plan(PLAN.replace('2s', '60s')), '--seeds', '100000', '--json');
   await new Promise((resolve) => running.stderr!.once('data', resolve));
   running.kill('SIGINT');

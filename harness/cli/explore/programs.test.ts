@@ -55,18 +55,33 @@ describe.skipIf(!works)('a server that does not sync', () => {
     },
   );
 
-  test('the server passes with --sync, and valid runs leave no folder', DEEP_TEST_OPTIONS, async () => {
-    const { tally, unknowns } = await explore('--seeds', '3', '--set', 'system.args=[--sync]');
-    expect(tally).toMatchObject({ seeds: 3, invalid: 0, crashed: 0 });
-    expect(runsOf('store')).toHaveLength(unknowns.length);
-  });
+  test(
+    'explore passes the example server when it syncs its writes, and keeps no folder for valid runs',
+    DEEP_TEST_OPTIONS,
+    async () => {
+      const { tally, unknowns } = await explore('--seeds', '3', '--set', 'system.args=[--sync]');
+      expect(tally).toMatchObject({ seeds: 3, invalid: 0, crashed: 0 });
+      expect(runsOf('store')).toHaveLength(unknowns.length);
+    },
+  );
 
-  test('a failed assertion fails the exploration until it is known', DEEP_TEST_OPTIONS, async () => {
-    const args = ['--seeds', '1', '--set', 'system.args=[--sync, --misconfigured]', '--known', 'known.yaml'];
-    expect(await explore(...args, '--update-known')).toMatchObject({ exitCode: 1 });
-    expect(readFileSync(join(folder, 'known.yaml'), 'utf8')).toContain(
-      'assertions: an assertion failed on n#: is configured',
-    );
-    expect(await explore(...args)).toMatchObject({ exitCode: 0, tally: { invalid: 0, known: 1 } });
-  });
+  test(
+    'a failed assertion fails the exploration until it is listed as a known finding',
+    DEEP_TEST_OPTIONS,
+    async () => {
+      const args = [
+        '--seeds',
+        '1',
+        '--set',
+        'system.args=[--sync, --misconfigured]',
+        '--known',
+        'known.yaml',
+      ];
+      expect(await explore(...args, '--update-known')).toMatchObject({ exitCode: 1 });
+      expect(readFileSync(join(folder, 'known.yaml'), 'utf8')).toContain(
+        'assertions: an assertion failed on n#: is configured',
+      );
+      expect(await explore(...args)).toMatchObject({ exitCode: 0, tally: { invalid: 0, known: 1 } });
+    },
+  );
 });

@@ -90,7 +90,7 @@ describe('with Go', { tags: ['deep'] }, () => {
     expect(readFileSync(join(folder, summary.failures[0]!.output), 'utf8')).toContain('before the loop');
   });
 
-  test('a failing seed keeps its schedule after print statements are added', async () => {
+  test('a failing go-test seed keeps its goroutine schedule after print statements are added', async () => {
     const folder = folderWith('cases');
     const args = ['cases', '--run', 'Sometimes', '--seeds', '8'];
     const before = await runGoTest(folder, ...args);
@@ -122,16 +122,19 @@ describe('with Go', { tags: ['deep'] }, () => {
     expect([broken.exitCode, broken.stderr]).toEqual([254, expect.stringContaining('undefined: missing')]);
   });
 
-  test.each(['../helper', 'helper'])('a lab without go.mod that imports "%s" runs', async (path) => {
-    const folder = folderWith();
-    for (const name of ['helper', 'raft']) mkdirSync(join(folder, 'src', name), { recursive: true });
-    writeFileSync(join(folder, 'src/helper/helper.go'), 'package helper\nfunc Run() {}\n');
-    const source = `package raft\nimport "testing"\nimport "${path}"\nfunc TestA(*testing.T) { helper.Run() }\n`;
-    writeFileSync(join(folder, 'src/raft/a_test.go'), source);
-    expect(await runGoTest(folder, 'src/raft', '--seeds', '1')).toMatchObject({ exitCode: 0, runs: 1 });
-  });
+  test.each(['../helper', 'helper'])(
+    'go-test runs a course lab that has no go.mod and imports "%s"',
+    async (path) => {
+      const folder = folderWith();
+      for (const name of ['helper', 'raft']) mkdirSync(join(folder, 'src', name), { recursive: true });
+      writeFileSync(join(folder, 'src/helper/helper.go'), 'package helper\nfunc Run() {}\n');
+      const source = `package raft\nimport "testing"\nimport "${path}"\nfunc TestA(*testing.T) { helper.Run() }\n`;
+      writeFileSync(join(folder, 'src/raft/a_test.go'), source);
+      expect(await runGoTest(folder, 'src/raft', '--seeds', '1')).toMatchObject({ exitCode: 0, runs: 1 });
+    },
+  );
 
-  test('a module required by go.mod is needed only if the tests import it', async () => {
+  test('go-test needs a module that go.mod requires only if the tests import it', async () => {
     const folder = folderWith();
     const files = {
       'go.mod': 'module lab\ngo 1.21\nrequire (\n\tunused.invalid/x v1.0.0\n)\n',
@@ -149,7 +152,7 @@ describe('with Go', { tags: ['deep'] }, () => {
   });
 
   test.runIf(process.platform === 'linux' && process.arch === 'x64')(
-    'a test that starts processes finds its data as regular files',
+    'under go-test, a test that starts processes finds its data as regular files',
     async () => {
       const folder = folderWith();
       const source = `package lab
@@ -177,7 +180,7 @@ describe('with Go', { tags: ['deep'] }, () => {
     return folder;
   }
 
-  test('tests that skip themselves or end the process do not pass', async () => {
+  test('go-test does not count tests that skip themselves or end the process as passed', async () => {
     const folder = packageWith({
       'a_test.go': `import "os"
         func TestSkips(t *testing.T) { t.Skip("later") }
@@ -220,7 +223,7 @@ describe('with Go', { tags: ['deep'] }, () => {
   });
 
   test.each(['vote-ignores-log', 'follower-forgets-entries', 'stale-append-truncates'])(
-    'the seeded bug %s is found, and repeats from its seed',
+    'go-test finds the seeded bug %s, and reproduces it from its seed',
     async (bug) => {
       vi.stubEnv('RAFT_BUG', bug);
       const folder = folderWith('lab');

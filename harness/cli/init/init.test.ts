@@ -56,12 +56,16 @@ describe('init', () => {
     expect(valid.exitCode, valid.stderr).toBe(0);
   });
 
-  test.skipIf(!hasGo)('lab code in Go runs, and its seeded bug is found', { tags: ['deep'] }, async () => {
-    await faultline('', 'init', 'lab', '--for', 'go-lab');
-    execaSync('go', ['build', '-o', 'server', '.'], { cwd: join(folder, 'lab') });
-    const run = await faultline('lab', 'run', 'plan.yaml', 'bug.yaml');
-    expect(run.stdout, run.stderr).toContain('2 of 2 as expected');
-  });
+  test.skipIf(!hasGo)(
+    'the Go lab project that init generates runs, and its seeded bug is found',
+    { tags: ['deep'] },
+    async () => {
+      await faultline('', 'init', 'lab', '--for', 'go-lab');
+      execaSync('go', ['build', '-o', 'server', '.'], { cwd: join(folder, 'lab') });
+      const run = await faultline('lab', 'run', 'plan.yaml', 'bug.yaml');
+      expect(run.stdout, run.stderr).toContain('2 of 2 as expected');
+    },
+  );
 
   test('a directory that cannot be created is rejected, and nothing is left behind', async () => {
     symlinkSync('nowhere', join(folder, 'link'));
@@ -266,7 +270,7 @@ describe('a module that exports no valid system', () => {
     },
   );
 
-  test('the plan is validated against the bugs, options, roles and marks of the system', async () => {
+  test('a plan is validated against the bugs, options, roles and coverage marks that a custom system declares', async () => {
     await initDemoProject();
     const set = ['system.bugs=[stale]', 'system.options={resend: 1s}', 'require.marks=[recoverd]'];
     const nemesis = 'nemesis=[{ fault: crash, target: primry }]';
@@ -282,7 +286,7 @@ describe('a module that exports no valid system', () => {
   });
 
   test(
-    'checking a foreign run does not execute the modules that its plan names',
+    'checking an untrusted run folder does not execute the modules that its plan names',
     { tags: ['deep'] },
     async () => {
       await initDemoProject();

@@ -123,7 +123,7 @@ describe('an exploration', () => {
     expect([runs.exitCode, runs.stderr]).toEqual([254, expect.stringMatching(/records no coverage/)]);
   });
 
-  test('a merge keeps the best advice on reaching a mark, and gives it only if no shard reached the mark', async () => {
+  test('merging shards keeps the best advice on reaching a coverage mark, and gives it only if no shard reached the mark', async () => {
     const report = mergeOutputOf(await faultline('merge', 'e1', 'e2', '--json')).exploration!;
     const shard = (reached: number, reach: readonly MarkSearchResult[]): ExplorationReport => ({
       ...report,

@@ -177,7 +177,7 @@ describe.runIf(hasBrowser)('in a browser', () => {
     await expectToFit(page);
   });
 
-  test('the run list of `serve` marks an expected violation, filters its rows, and keeps the filter on reload', async () => {
+  test('the run list of `serve` labels an expected violation, filters its rows, and keeps the filter on reload', async () => {
     const server = resultsServer(join(root, 'results')).listen(0, '127.0.0.1');
     onTestFinished(() => void server.close().closeAllConnections());
     await once(server, 'listening');

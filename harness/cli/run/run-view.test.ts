@@ -81,65 +81,75 @@ function cutLinks(screen: string): readonly string[] {
   );
 }
 
-test('manual interventions are recorded as shown, and the verdict is valid', { tags: ['deep'] }, async () => {
-  const terminal = faultline('small.yaml');
-  const cut = await terminal.frame((screen) => cutLinks(screen).length > 0);
-  expect(cut).toMatch(/○ n1 +isolated/);
-  await terminal.until((screen) => screen.includes('▲ partition over') && cutLinks(screen).length === 0);
+test(
+  'faults injected from the dashboard are recorded as shown, and the verdict is valid',
+  { tags: ['deep'] },
+  async () => {
+    const terminal = faultline('small.yaml');
+    const cut = await terminal.frame((screen) => cutLinks(screen).length > 0);
+    expect(cut).toMatch(/○ n1 +isolated/);
+    await terminal.until((screen) => screen.includes('▲ partition over') && cutLinks(screen).length === 0);
 
-  terminal.type('p');
-  await terminal.until('‖ workload paused');
-  // Wait until the pause has lasted long enough to appear in the chart.
-  await terminal.until(/faults +.*‖/);
-  terminal.type('p');
-  await terminal.until('workload resumed');
+    terminal.type('p');
+    await terminal.until('‖ workload paused');
+    // Wait until the pause has lasted long enough to appear in the chart.
+    await terminal.until(/faults +.*‖/);
+    terminal.type('p');
+    await terminal.until('workload resumed');
 
-  terminal.type('f');
-  await terminal.until('Start a fault by hand');
-  terminal.type('2\r');
-  await terminal.until('─ pause: stop processes');
-  terminal.type('3');
-  await terminal.until('▶ 3 n2');
-  terminal.type('\r');
-  await terminal.until(/‖ n2 +paused/);
-  terminal.type('h');
-  await terminal.until('▲ pause by hand over');
-  await terminal.until(/[●◐] n2 +up/);
+    terminal.type('f');
+    await terminal.until('Start a fault by hand');
+    terminal.type('2\r');
+    await terminal.until('─ pause: stop processes');
+    terminal.type('3');
+    await terminal.until('▶ 3 n2');
+    terminal.type('\r');
+    await terminal.until(/‖ n2 +paused/);
+    terminal.type('h');
+    await terminal.until('▲ pause by hand over');
+    await terminal.until(/[●◐] n2 +up/);
 
-  terminal.type('e');
-  await terminal.until('end the run now');
-  terminal.type('y');
-  await terminal.until('to reproduce');
-  expect(await terminal.exited, terminal.text()).toBe(0);
+    terminal.type('e');
+    await terminal.until('end the run now');
+    terminal.type('y');
+    await terminal.until('to reproduce');
+    expect(await terminal.exited, terminal.text()).toBe(0);
 
-  const ops = readLatestHistory();
-  const started = ops.find(({ f, type }) => f === 'partition.start' && type === 'ok')!;
-  expect(cutLinks(cut)).toEqual([...(started.value as { links: string[] }).links].sort());
-  const marks = ops.filter(({ process }) => process === 'runner').map(({ f }) => f);
-  expect(marks).toEqual(['workload.paused', 'workload.resumed', 'ended-early', 'final-reads', 'final-write']);
-  const [paused, resumed] = ops.filter(({ f }) => f.startsWith('workload.')).map(({ index }) => index);
-  const invoked = ops.slice(paused, resumed).filter((op) => isClientOp(op) && op.type === 'invoke');
-  expect(invoked).toEqual([]);
-  expect(ops.slice(resumed).filter((op) => op.type === 'ok' && isClientOp(op)).length).toBeGreaterThan(0);
+    const ops = readLatestHistory();
+    const started = ops.find(({ f, type }) => f === 'partition.start' && type === 'ok')!;
+    expect(cutLinks(cut)).toEqual([...(started.value as { links: string[] }).links].sort());
+    const marks = ops.filter(({ process }) => process === 'runner').map(({ f }) => f);
+    expect(marks).toEqual([
+      'workload.paused',
+      'workload.resumed',
+      'ended-early',
+      'final-reads',
+      'final-write',
+    ]);
+    const [paused, resumed] = ops.filter(({ f }) => f.startsWith('workload.')).map(({ index }) => index);
+    const invoked = ops.slice(paused, resumed).filter((op) => isClientOp(op) && op.type === 'invoke');
+    expect(invoked).toEqual([]);
+    expect(ops.slice(resumed).filter((op) => op.type === 'ok' && isClientOp(op)).length).toBeGreaterThan(0);
 
-  const verdict = verdictOf();
-  expect(verdict).toMatchObject({ verdict: 'valid', interrupted: false });
-  const summaries = verdict.checks.map(({ summary }) => summary).join('\n');
-  expect(summaries).toMatch(/the workload was paused for \d+\.\d s; ended early, at \d+\.\d s/);
-  expect(summaries).toContain('all 3 final reads answered');
-  const schedule = JSON.parse(readFileSync(latestRunPath('schedule.json'), 'utf8')) as { lane: unknown }[];
-  expect(schedule.map(({ lane }) => lane)).toEqual([0, 'hand']);
-  expect(pidsWithArgument(folder)).toEqual([]);
+    const verdict = verdictOf();
+    expect(verdict).toMatchObject({ verdict: 'valid', interrupted: false });
+    const summaries = verdict.checks.map(({ summary }) => summary).join('\n');
+    expect(summaries).toMatch(/the workload was paused for \d+\.\d s; ended early, at \d+\.\d s/);
+    expect(summaries).toContain('all 3 final reads answered');
+    const schedule = JSON.parse(readFileSync(latestRunPath('schedule.json'), 'utf8')) as { lane: unknown }[];
+    expect(schedule.map(({ lane }) => lane)).toEqual([0, 'hand']);
+    expect(pidsWithArgument(folder)).toEqual([]);
 
-  // Replay in virtual time, where the plan's two minutes pass quickly.
-  const again = ['replay', latestRunPath(''), '--host', 'sim', '--out', join(folder, 'again')];
-  await execa(process.execPath, [cliPath, ...again], { cwd: folder, reject: false });
-  const replayed = readFileSync(join(folder, 'again', 'latest', 'history.jsonl'), 'utf8');
-  expect(replayed).toMatch(/"process":"nemesis-hand","type":"ok","f":"pause.start","value":\{"about":"n2"/);
-});
+    // Replay in virtual time, where the plan's two minutes pass quickly.
+    const again = ['replay', latestRunPath(''), '--host', 'sim', '--out', join(folder, 'again')];
+    await execa(process.execPath, [cliPath, ...again], { cwd: folder, reject: false });
+    const replayed = readFileSync(join(folder, 'again', 'latest', 'history.jsonl'), 'utf8');
+    expect(replayed).toMatch(/"process":"nemesis-hand","type":"ok","f":"pause.start","value":\{"about":"n2"/);
+  },
+);
 
 test(
-  'a violation is shown with its explanation, and the user continues or stops the run',
+  'the dashboard shows a violation with its explanation, and the user continues or stops the run',
   { tags: ['deep'] },
   async () => {
     const terminal = faultline(...UNTIL_VIOLATION_ARGS);
@@ -176,7 +186,7 @@ test(
 );
 
 test(
-  '`i` stops the run, opens the inspector, and then prints the command that reopens it',
+  'the dashboard key `i` stops the run, opens the inspector, and then prints the command that reopens it',
   { tags: ['deep'] },
   async () => {
     const terminal = faultline(...UNTIL_VIOLATION_ARGS);

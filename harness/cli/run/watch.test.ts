@@ -55,7 +55,7 @@ test(
 );
 
 test(
-  'a change ends the current run, and a killed watcher leaves nothing behind',
+  'with --watch, a file change ends the current run, and a killed watcher leaves nothing behind',
   { tags: ['deep'] },
   async () => {
     const plan = join(folder, 'plan.yaml');

@@ -64,7 +64,8 @@ describe('the results server', () => {
     rmSync(folder, { recursive: true });
   });
 
-  test('the results server reports that there are no runs', () => expect(emptyList).toContain('No runs yet'));
+  test('the results server says so if there are no runs to list', () =>
+    expect(emptyList).toContain('No runs yet'));
 
   test('the results server lists each campaign and run with its result, finding and host', () => {
     expect(list).toMatch(
@@ -72,11 +73,11 @@ describe('the results server', () => {
     );
   });
 
-  test("the list links to a campaign's page, which links back to the list", async () => {
+  test("the results server's list links to a campaign's page, which links back to the list", async () => {
     expect(await page(linkIn(list, '/campaigns/[^"]+'))).toMatch(/href="\/">All results.*Never reached/s);
   });
 
-  test("the list links to a run's page, which shows a node's exit first", async () => {
+  test("the results server's list links to a run's page, which shows a node's exit first", async () => {
     expect(await runPage()).toMatch(
       /href="\/">All results.*<h2>Checks.*panic: &lt;nil&gt; map.*linearizable/s,
     );
@@ -94,7 +95,7 @@ describe('the results server', () => {
     expect([data.headers.get('content-type'), await data.text()]).toEqual(['application/octet-stream', '\0']);
   });
 
-  test('no file outside the runs and campaigns is served', async () => {
+  test('the results server serves no file outside the folders of runs and campaigns', async () => {
     const files = linkIn(await runPage(), '[^"]+plan.yaml').replace('plan.yaml', '');
     for (const path of [
       '/runs/..%2Fsmall.yaml',

@@ -127,7 +127,7 @@ test('the line for the end of a fault includes its observed effect', () => {
   ).toBe('▲ flip over (n1 log:77, now halted; n2: nothing stored)');
 });
 
-test('by default only the first start of each fault and every problem is printed', () => {
+test('by default, a run prints only the first start of each fault, but every problem', () => {
   const printed = (verbose: boolean): string[] => {
     const lines: string[] = [];
     const events: RunEvent[] = [

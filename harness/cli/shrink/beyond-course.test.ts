@@ -34,7 +34,7 @@ test.each([
   ['labrpc', 'fault: packet, reorder: 5%', 'delay a request by more than 27 ms'],
   ['maelstrom', 'fault: crash', 'crash a server'],
 ])(
-  "for the protocol %s with %s, shrink notes what the course's own tester would never do: %s",
+  "for the protocol %s with %s, shrink notes faults that the course lab's own tests never inject: %s",
   async (protocol, fault, note) => {
     const { plan } = await loadPlanWith(protocol, fault);
     expect(nonCourseFaultLines(plan, true)).toEqual(

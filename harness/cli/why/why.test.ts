@@ -100,7 +100,7 @@ test(
 );
 
 test.runIf(canHold)(
-  '`why` names the function in which holding a thread causes a lost update',
+  '`why` names the function in which delaying a thread causes a lost update',
   { tags: ['deep'] },
   async () => {
     const folder = await buildFixtures('cc -g -O1 -pthread -o workers workers.c counter.c');

@@ -55,7 +55,7 @@ test('generated seeds range from one fault to more than one a second, and all en
   expect(distinctText(entriesOf(plans).map(({ timing }) => String(timing.until)))).toBe('15000');
 });
 
-test('generated seeds include every kind of moment, constant jitter, bursts, startup faults and varied timeouts', () => {
+test('explore generates every kind of fault trigger, constant jitter, load bursts, startup faults and varied timeouts', () => {
   expect(momentsOf(plans)).toBe(
     'accept action connect create remove rename reply role-change sync term-change transfer write',
   );
@@ -66,7 +66,7 @@ test('generated seeds include every kind of moment, constant jitter, bursts, sta
   expect(distinctText(plans.map(({ workload }) => String(workload.opTimeout)))).toBe('1000 3000 400 6000');
 });
 
-test('periodic restarts wait for file operations only if the plan allows power losses', () => {
+test('explore triggers periodic restarts on file operations only if the plan allows power losses', () => {
   const faultsAtFiles = (some: readonly Plan[]): string =>
     distinctText(
       entriesOf(some).flatMap(({ fault, timing }) =>
@@ -83,7 +83,7 @@ test('every generated plan is valid, also on the host that it falls back to', { 
       expect(revalidate(one, catalogue).problem).toBeUndefined();
 });
 
-test('generated disk faults are only slowdowns, and clock jumps are small, unless the plan names those faults', () => {
+test('explore generates only disk slowdowns and small clock jumps, unless the plan names those faults', () => {
   const troublesOf = (some: readonly Plan[]): string =>
     distinctText(entriesOf(some).flatMap((entry) => (entry.fault === 'disk' ? entry.trouble : [])));
   expect(troublesOf(plans)).toBe('slow');
@@ -93,13 +93,13 @@ test('generated disk faults are only slowdowns, and clock jumps are small, unles
   expect(clocks.every((entry) => entry.mode === 'bump' && Math.abs(entry.offset.max) <= 200)).toBe(true);
 });
 
-test('a plan whose check depends on time gets no clock faults, and keeps its timeout', () => {
+test('explore adds no clock faults to a plan whose check depends on time, and keeps its timeout', () => {
   const some = plansOf(['system={ name: redis }', 'workload={ name: set }', 'durableAfter=1s']);
   expect(entriesOf(some).filter(({ fault }) => fault === 'clock')).toEqual([]);
   expect(distinctText(some.map(({ workload }) => String(workload.opTimeout)))).toBe('1000');
 });
 
-test('a plan that names its faults gets no other faults, not even at moments or during startup', () => {
+test('explore adds no other faults to a plan that names its faults, not even on event triggers or during startup', () => {
   const some = plansOf(['explore.faults=[pause]'], 60);
   const entries = [...entriesOf(some), ...some.flatMap(({ startup }) => startup?.forming ?? [])];
   expect(distinctText(entries.map(({ fault }) => fault))).toBe('pause');

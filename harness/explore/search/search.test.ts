@@ -97,7 +97,7 @@ describe('at-file-operation', () => {
     observed: { ...SNAPSHOT.observed, wasMomentHit: isRepetition(plan) },
   });
 
-  test('the at-file-operation mutator adds a power loss at each sequence of file operations, and tries each reached sequence once', () => {
+  test('explore adds a power loss at each observed sequence of file operations, and tries each reached sequence once', () => {
     const plans = searched('', 30, isHit);
     const children = plans.filter(isRepetition);
     expect(children).toHaveLength(3);
@@ -119,18 +119,18 @@ describe('at-file-operation', () => {
     });
   });
 
-  test('a sequence that a repeatable run did not reach is not tried again', () => {
+  test('explore does not retry a fault at a sequence of file operations that a deterministic run failed to reach', () => {
     expect(searched('', 30, () => SNAPSHOT).filter(isRepetition)).toHaveLength(3);
   });
 
-  test('the power loss at a rare sequence may start in the calm period, unlike the repeated one at a common sequence', () => {
+  test('explore allows a power loss in the final fault-free period at a rare sequence of file operations, not at a common one', () => {
     const added = searched('', 30, isHit)
       .filter(isRepetition)
       .map(({ nemesis }) => nemesis.at(-1)!);
     expect(added.map(({ timing }) => timing.until)).toEqual([7500, undefined, undefined]);
   });
 
-  test('a sequence is tried from an earlier parent if the lineage of the latest has used up its seeds', () => {
+  test('explore aims at a file-operation sequence by mutating an earlier plan if the latest has used up its share of seeds', () => {
     const [mutator, space] = [new AtFileOperation(), spaceWith()];
     const [earlier, latest] = [freshCandidate(space, 1), freshCandidate(space, 2)];
     for (const candidate of [earlier, latest])
@@ -142,25 +142,25 @@ describe('at-file-operation', () => {
     expect(parentWith((parent) => parent !== latest)).toBe(earlier);
   });
 
-  test('file operations after the end of the workload are no targets', () => {
+  test('explore aims no faults at file operations that occur after the workload ends', () => {
     const tracer = new FileTracer();
     tracer.add(parseOperation('sync log')!, 900);
     tracer.add(parseOperation('create snapshot')!, 1100);
     expect(findOperationSequences({ n1: tracer.trace }, 1000).sequences).toEqual([['sync log']]);
   });
 
-  test('no power loss is generated for a system that need not survive it', () => {
+  test("explore generates no power loss if the plan's list of faults omits it", () => {
     expect(searched('explore: { faults: [crash] }', 20, isHit).filter(isRepetition)).toEqual([]);
   });
 
-  test('a seed that fell back to real time is not mutated, unless all seeds fell back', () => {
+  test('explore does not mutate the plan of a seed that fell back to real time, unless all seeds fell back', () => {
     const fallback = { host: 'netns', why: 'unsupported' } as const;
     const parents = searched('', 20, (plan) => ({ ...isHit(plan), ...(plan.seed > 0 && { fallback }) }));
     expect(new Set(parents.flatMap(({ seeds }) => seeds.network ?? []))).toEqual(new Set([0]));
     expect(searched('', 20, (plan) => ({ ...isHit(plan), fallback })).some(isRepetition)).toBe(true);
   });
 
-  test('mutation at file operations begins only after each variant has had a seed', () => {
+  test('explore runs each configuration variant once before it aims faults at file operations', () => {
     const variants = Object.fromEntries([1, 2, 3, 4, 5, 6].map((n) => [`v${n}`, { time: `${n}s` }]));
     const plans = searched(`explore: { variants: { a: ${JSON.stringify(variants)} } }`, 6, isHit);
     expect(new Set(plans.map(({ time }) => time)).size).toBe(6);
@@ -195,30 +195,30 @@ describe('with coverage', DEEP, () => {
   let plans: Plan[];
   beforeAll(() => void (plans = searched('', 60, covered)));
 
-  test("with coverage, holds and power losses are aimed at the program's rare functions", () => {
+  test("with code coverage, explore aims thread delays and power losses at the program's rarely reached functions", () => {
     expect(aimsOf(plans)).toEqual(
       new Set(['hold at loadSnapshot after seed 3', 'power-loss at loadSnapshot after seed 3']),
     );
   });
 
-  test('a plan with holds turned off gets only power losses at rare functions', () => {
+  test('with thread delays turned off, explore aims only power losses at rarely reached functions', () => {
     expect(aimsOf(searched('holds: false', 30, covered))).toEqual(
       new Set(['power-loss at loadSnapshot after seed 3']),
     );
   });
 
-  test("a branched seed repeats its parent's run up to the time at which a new block was covered", () => {
+  test('a run that explore branches from an earlier one repeats it up to the time at which a new code block was covered', () => {
     const child = plans.find(({ branches }) => branches !== undefined)!;
     expect(child).toMatchObject({ seeds: { faults: 3 }, branches: [{ at: 4000, seed: child.seed }] });
     expect(child.nemesis).toEqual(plans[3]!.nemesis);
   });
 
-  test('the search generates the same plans when it is given the same outcomes', () => {
+  test("explore's guided search generates the same plans when it is given the same outcomes", () => {
     expect(searched('', 20, covered)).toEqual(plans.slice(0, 20));
   });
 });
 
-test('faults are triggered on marks that a program prints, but not on marks that come only from assertions', () => {
+test('explore triggers faults on coverage marks that a program prints, but not on those that come only from assertions', () => {
   const plans = searched('', 20, () => ({ marks: { compacted: 1, asserted: 1 } }));
   const marks = plans.flatMap(({ nemesis }) =>
     nemesis.flatMap(({ timing }) => (timing.kind === 'mark' ? timing.mark : [])),
@@ -235,25 +235,28 @@ test.each<[string, (isFirst: boolean, seed: number) => Answer]>([
     'costs less',
     (isFirst, seed) => ({ observed: { features: [`log ${seed}`], steps: isFirst ? 1 : 100_000 } }),
   ],
-])('the mutator that %s gets most of the seeds, and the other one still gets some', (_, answer) => {
-  const space = spaceWith();
-  const base = freshCandidate(space, 1);
-  const mutators = ['first', 'second'].map((name): Mutator => ({
-    name,
-    weight: 1,
-    propose: ({ seed }) => ({ candidate: { ...base, plan: { ...base.plan, name, seed } } }),
-  }));
-  const search = new Search(space, new Set(), mutators);
-  plansOf(search, 200, ({ name, seed }) => answer(name === 'first', seed));
-  const [first, second] = search.results.map(({ seeds }) => seeds);
-  expect(first).toBeGreaterThan(2 * second!);
-  expect(second).toBeGreaterThan(10);
-});
+])(
+  'in explore, the plan mutator that %s gets most of the seeds, and the other one still gets some',
+  (_, answer) => {
+    const space = spaceWith();
+    const base = freshCandidate(space, 1);
+    const mutators = ['first', 'second'].map((name): Mutator => ({
+      name,
+      weight: 1,
+      propose: ({ seed }) => ({ candidate: { ...base, plan: { ...base.plan, name, seed } } }),
+    }));
+    const search = new Search(space, new Set(), mutators);
+    plansOf(search, 200, ({ name, seed }) => answer(name === 'first', seed));
+    const [first, second] = search.results.map(({ seeds }) => seeds);
+    expect(first).toBeGreaterThan(2 * second!);
+    expect(second).toBeGreaterThan(10);
+  },
+);
 
 test.each([
   ['listed as known', ['set: lost']],
   ['seen again and again', []],
-])('the search rarely repeats the faults that cause a finding that is %s', DEEP, (_, known) => {
+])('explore rarely repeats the faults that cause a finding that is %s', DEEP, (_, known) => {
   const restarts = ({ nemesis }: Plan): boolean => nemesis.some(({ fault }) => isRestart(fault));
   const lost: Answer = { verdict: 'invalid', findings: [{ checker: 'set', kind: 'lost', summary: 'lost' }] };
   const late = (answer: (plan: Plan) => Answer): number =>
@@ -265,7 +268,7 @@ test.each([
   expect(steered).toBeGreaterThan(0);
 });
 
-test('a mutator whose plans all lead to a repeated finding still gets its share of the seeds', () => {
+test('in explore, a plan mutator whose plans all lead to a repeated finding still gets its share of the seeds', () => {
   const space = spaceWith();
   const plain = freshCandidate(space, 1);
   const mutatorWith = (name: string, nodes: number): Mutator => ({
@@ -285,7 +288,7 @@ test('a mutator whose plans all lead to a repeated finding still gets its share 
   expect(plans.filter(({ system }) => system.nodes === 1).length).toBeGreaterThan(70);
 });
 
-test('the search rarely repeats the value of an option that causes a repeated finding', DEEP, () => {
+test('explore rarely repeats the value of an option that causes a repeated finding', DEEP, () => {
   const space = { ...spaceWith(), options: { mode: ['safe', 'fast'] } };
   const isFast = ({ system }: Plan): boolean => system.options['mode'] === 'fast';
   const lost: Answer = { verdict: 'invalid', findings: [{ checker: 'set', kind: 'lost', summary: 'lost' }] };
@@ -293,7 +296,7 @@ test('the search rarely repeats the value of an option that causes a repeated fi
   expect(plans.slice(20).filter(isFast).length).toBeLessThan(10);
 });
 
-test('every generated seed of a program has a write function, whichever operations it omits', () => {
+test('every plan that explore generates for a program has a write operation, whichever operations it omits', () => {
   const space = {
     ...spaceWith(),
     ops: { get: [1], put: [0, 0, 3], delete: [0, 1] },
@@ -306,25 +309,25 @@ test('every generated seed of a program has a write function, whichever operatio
 describe('step limits', () => {
   const usual: Answer = { virtual: 12_000, observed: { steps: 60_000 } };
 
-  test('each seed after the first may take four times the median steps, however many one storm took', () => {
+  test('explore limits each later seed to four times the median number of scheduler steps, despite one extreme outlier', () => {
     const storm: Answer = { virtual: 12_000, observed: { steps: 9e6 } };
     const plans = searched('', 6, ({ seed }) => (seed === 1 ? storm : usual));
     expect(plans.map(({ maxSteps }) => maxSteps)).toEqual([undefined, ...Array<number>(5).fill(200_000)]);
   });
 
-  test("the search keeps the plan's own step limit", () => {
+  test("explore keeps the plan's own limit on scheduler steps", () => {
     expect(searched('maxSteps: 7000', 3, () => usual).map(({ maxSteps }) => maxSteps)).toEqual([
       7000, 7000, 7000,
     ]);
   });
 
-  test('seeds that run in real time get no step limit', () => {
+  test('explore sets no limit on scheduler steps for seeds that run in real time', () => {
     const plans = searched('', 3, () => ({ virtual: 12_000, observed: { steps: undefined } }));
     expect(plans.filter(({ maxSteps }) => maxSteps !== undefined)).toEqual([]);
   });
 });
 
-test('the descendants of the only valid fresh seed get about an eighth of the seeds', () => {
+test('if only one random plan is valid, explore spends about an eighth of the seeds on mutations of it', () => {
   const search = new Search(spaceWith(), new Set());
   const fresh = (): number => search.results.find(({ name }) => name === 'fresh')?.seeds ?? 0;
   // Seed 1 is the only fresh seed that can be a parent. It and its descendants each reach something new.

@@ -40,7 +40,7 @@ async function traitsOf(options: Partial<ExploreOptions>): Promise<TraitReport> 
   return traits.report;
 }
 
-test('without steering, every seed is counted with its traits', async () => {
+test('unguided exploration counts every seed in the statistics that relate plan features to failures', async () => {
   const { passing, failing, findings, firstSeen } = await traitsOf({});
   expect(passing.seeds + failing.seeds).toBe(60);
   expect(findings).toEqual({ 'set: lost element': failing });
@@ -51,13 +51,13 @@ test('without steering, every seed is counted with its traits', async () => {
   expect(firstSeen).toMatchObject({ 'mark: rare': 10, 'fault: crash': 1, 'overlap: crash with pause': 1 });
 });
 
-test('with steering, the seeds that mutate another seed are not counted', async () => {
+test('guided exploration omits mutated plans from the statistics that relate plan features to failures', async () => {
   const { passing, failing } = await traitsOf({ steer: true });
   expect(passing.seeds + failing.seeds).toBeGreaterThanOrEqual(20);
   expect(passing.seeds + failing.seeds).toBeLessThan(50);
 });
 
-test('the merged trait counts of three shards equal those of the whole campaign', async () => {
+test('the plan-feature statistics of three merged shards equal those of the whole campaign', async () => {
   const shards = await Promise.all([1, 2, 3].map((index) => traitsOf({ shard: { index, of: 3 } })));
   const { firstSeen: _, ...samples } = await traitsOf({});
   expect(mergedTraits(shards)).toMatchObject({ ...samples, firstSeen: { 'mark: rare': 12 } });

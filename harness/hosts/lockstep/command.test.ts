@@ -58,7 +58,7 @@ describe.runIf(available)('a command in lockstep', () => {
     expect(output).toBe('up\n0.00 0.00 0.00 1/100 100\n');
   });
 
-  test('a traced command that writes different bytes on replay diverges at that step', async () => {
+  test('a traced command that writes different bytes on replay diverges at that system call', async () => {
     const [one, other] = await Promise.all(
       ['x', 'y'].map((word) => run(['sh', '-c', `echo same; echo ${word}; echo same`])),
     );
@@ -69,7 +69,7 @@ describe.runIf(available)('a command in lockstep', () => {
   });
 
   test(
-    'a seed repeats the order of threads, and a loop that polls the clock terminates',
+    'under the tracer, the same seed repeats the order of threads, and a loop that polls the clock terminates',
     { tags: ['deep'] },
     async () => {
       const script = `
@@ -85,7 +85,7 @@ describe.runIf(available)('a command in lockstep', () => {
     },
   );
 
-  test('a thread that spins on another thread is preempted', { tags: ['deep'] }, async () => {
+  test('the tracer preempts a thread that busy-waits for another thread', { tags: ['deep'] }, async () => {
     const script = `
       const { Worker } = require('node:worker_threads');
       const flags = new Int32Array(new SharedArrayBuffer(8));
@@ -100,7 +100,7 @@ describe.runIf(available)('a command in lockstep', () => {
   });
 
   test.runIf(isInstalled('cc'))(
-    'a thread that spins is stopped at various points of its loop, which are the same in every run',
+    'the tracer stops a spinning thread at various points of its loop, which are the same in every run',
     { tags: ['deep'] },
     async () => {
       const program = join(await buildFixtures('cc -O2 -pthread -o spin two-phases.c'), 'spin');
@@ -111,7 +111,7 @@ describe.runIf(available)('a command in lockstep', () => {
   );
 
   test.runIf(isInstalled('cc'))(
-    'a thread that spins until it has received 40 timer signals runs to its end',
+    'a traced thread that spins until it has received 40 timer signals runs to its end',
     { tags: ['deep'] },
     async () => {
       const program = join(await buildFixtures('cc -O2 -o spin signaled-spin.c'), 'spin');
@@ -129,7 +129,7 @@ describe.runIf(available)('a command in lockstep', () => {
     ],
     ['1 while 1', { kind: 'unsupported', reason: expect.stringContaining('(perl, thread 100) spins') }],
   ] as const)(
-    'the program `%s` is ended with the reason why it cannot continue',
+    'the traced program `%s` is ended with the reason why it cannot continue',
     { tags: ['deep'] },
     async ([script, end]) => {
       expect((await run(['perl', '-e', script], { timeout: 60_000, spinLimit: 0.3 })).end).toEqual(end);

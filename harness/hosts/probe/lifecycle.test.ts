@@ -74,9 +74,12 @@ describe.each(PROBED_HOSTS)('host %s', (host: HostName) => {
       expect(starts('n3')).toHaveLength(1);
     });
 
-    test.skipIf(hosts[host].runs === 'maelstrom')('the host reports a required mark once', () => {
-      expect(entries('reached')).toMatchObject([{ node: 'n1' }]);
-    });
+    test.skipIf(hosts[host].runs === 'maelstrom')(
+      'the host reports once that a node has reached a required coverage mark',
+      () => {
+        expect(entries('reached')).toMatchObject([{ node: 'n1' }]);
+      },
+    );
 
     test('the host leaves no process behind, not even a paused one', async () => {
       await expect

@@ -55,7 +55,7 @@ function openDisk() {
 }
 
 describe('append and sync', () => {
-  test('unsynced data is readable, but not yet in the file', async () => {
+  test("a node's unsynced data is readable, but not yet in the file", async () => {
     const { disk, done, text } = openDisk();
     disk.append('log', bytesOf('one;'));
     disk.append('log', bytesOf('two;'));
@@ -65,7 +65,7 @@ describe('append and sync', () => {
     expect(readdirSync(directory)).toEqual(['elsewhere']);
   });
 
-  test('a sync completes asynchronously, and the data is then in the file', async () => {
+  test("a node's disk sync completes asynchronously, and the data is then in the file", async () => {
     const { disk, completed, done } = openDisk();
     disk.append('log', bytesOf('one;'));
     const token = disk.sync('log');
@@ -130,7 +130,7 @@ describe('append and sync', () => {
 });
 
 describe('replace', () => {
-  test('a replace is readable at once, and replaces the whole file when it completes', async () => {
+  test('an atomic file replacement is readable at once, and replaces the whole file when it completes', async () => {
     writeFileSync(join(directory, 'meta'), 'old and long');
     const { disk, done, text } = openDisk();
     const token = disk.replace('meta', bytesOf('new'));
@@ -141,7 +141,7 @@ describe('replace', () => {
     expect(readdirSync(directory)).toEqual(['meta']);
   });
 
-  test('consecutive replaces complete in order, the last content stays, and appends follow it', async () => {
+  test('consecutive file replacements complete in order, the last content stays, and appends follow it', async () => {
     const { disk, completed, done } = openDisk();
     const first = disk.replace('meta', bytesOf('1'));
     const second = disk.replace('meta', bytesOf('2'));
@@ -174,19 +174,22 @@ describe('errors', () => {
     },
   );
 
-  test.runIf(process.platform === 'linux')('a replace that fails leaves the old content', async () => {
-    writeFileSync(join(directory, 'meta'), 'old');
-    const { disk, done, text } = openDisk();
-    symlinkSync('/dev/full', join(directory, '.meta.new'));
-    expect(await done(disk.replace('meta', bytesOf('new')))).toMatchObject({
-      error: expect.stringContaining('ENOSPC'),
-    });
-    expect([readFromDisk('meta'), text('meta')]).toEqual(['old', 'old']);
-    expect(readdirSync(directory)).toEqual(['meta']);
-    const again = disk.replace('meta', bytesOf('new'));
-    expect(await done(again)).toEqual({ token: again });
-    expect(readFromDisk('meta')).toBe('new');
-  });
+  test.runIf(process.platform === 'linux')(
+    'a file replacement that fails leaves the old content',
+    async () => {
+      writeFileSync(join(directory, 'meta'), 'old');
+      const { disk, done, text } = openDisk();
+      symlinkSync('/dev/full', join(directory, '.meta.new'));
+      expect(await done(disk.replace('meta', bytesOf('new')))).toMatchObject({
+        error: expect.stringContaining('ENOSPC'),
+      });
+      expect([readFromDisk('meta'), text('meta')]).toEqual(['old', 'old']);
+      expect(readdirSync(directory)).toEqual(['meta']);
+      const again = disk.replace('meta', bytesOf('new'));
+      expect(await done(again)).toEqual({ token: again });
+      expect(readFromDisk('meta')).toBe('new');
+    },
+  );
 
   test("if a file's path is a directory, only the sync of that file fails", async () => {
     const { disk, done } = openDisk();
@@ -229,7 +232,7 @@ describe('disk faults', () => {
   });
 
   test.each(['fail', 'full'] as const)(
-    'with the disk fault %s, a failed replace leaves the old content or no file',
+    'with the disk fault %s, a failed file replacement leaves the old content or no file',
     async (kind) => {
       const { disk, health, done, text } = openDisk();
       await done(disk.replace('meta', bytesOf('old')));
@@ -256,7 +259,7 @@ describe('disk faults', () => {
     expect([readFromDisk('log'), text('log')]).toEqual(['one;', 'one;x']);
   });
 
-  test('operations queued behind a failure fail too, once each and in order', async () => {
+  test('disk operations queued behind a failed one fail too, once each and in order', async () => {
     const { disk, health, completed, done } = openDisk();
     health.setFault({ kind: 'fail' });
     disk.append('log', bytesOf('a'));
@@ -271,7 +274,7 @@ describe('disk faults', () => {
     expect(readFromDisk('log')).toBe('ac');
   });
 
-  test('a disk failure is reported in the same turn as its request, before any later event', async () => {
+  test('a disk failure is reported in the same event loop turn as its request, before any later event', async () => {
     const { disk, health, completed } = openDisk();
     health.setFault({ kind: 'fail' });
     disk.append('log', bytesOf('a'));
@@ -362,7 +365,7 @@ describe('against a model', () => {
   );
 
   test(
-    'reads see every write at once, and a sync or replace makes all earlier writes durable',
+    'reads see every write at once, and a sync or file replacement makes all earlier writes durable',
     { tags: ['drawn'] },
     async () => {
       let runs = 0;
@@ -399,7 +402,7 @@ describe('against a model', () => {
   );
 
   test(
-    'with intermittent failures, reads stay stable and failed writes are written later',
+    'with intermittent disk failures, reads stay stable and failed writes are written later',
     { tags: ['drawn'] },
     async () => {
       let runs = 0;

@@ -96,18 +96,22 @@ describe('a healthy system', () => {
     expect(await sendRequest('n1', ['echo', 'x'.repeat(MAX_FRAME)])).toEqual({ kind: 'not-sent' });
   });
 
-  test('random numbers depend on the seed, the node and the incarnation', { tags: ['deep'] }, async () => {
-    await startHost();
-    const draws = await Promise.all(['n1', 'n2'].map((node) => sendRequest(node, ['random'])));
-    await host.crash('n1');
-    await host.restart('n1');
-    draws.push(await sendRequest('n1', ['random']));
-    expect(new Set(draws.map((draw) => JSON.stringify(draw))).size).toBe(3);
-    await host.stop();
-    await startHost();
-    expect(await sendRequest('n1', ['random'])).toEqual(draws[0]);
-    expect(host.clientEnv(5).random('x')).toBe(host.clientEnv(5).random('y'));
-  });
+  test(
+    "a node's random numbers depend on the seed, the node and how often it has restarted",
+    { tags: ['deep'] },
+    async () => {
+      await startHost();
+      const draws = await Promise.all(['n1', 'n2'].map((node) => sendRequest(node, ['random'])));
+      await host.crash('n1');
+      await host.restart('n1');
+      draws.push(await sendRequest('n1', ['random']));
+      expect(new Set(draws.map((draw) => JSON.stringify(draw))).size).toBe(3);
+      await host.stop();
+      await startHost();
+      expect(await sendRequest('n1', ['random'])).toEqual(draws[0]);
+      expect(host.clientEnv(5).random('x')).toBe(host.clientEnv(5).random('y'));
+    },
+  );
 
   test("a client's callback never runs before its request has returned", async () => {
     await startHost();
@@ -129,7 +133,7 @@ describe('a healthy system', () => {
 });
 
 describe('crash and restart', () => {
-  test('synced increments survive a crash, and unsynced ones are lost', async () => {
+  test("a node's synced counter increments survive a crash, and unsynced ones are lost", async () => {
     await startHost();
     for (let i = 1; i <= 5; i++) expect(await sendRequest('n1', ['increment'])).toEqual(replyWith(i));
     expect(await sendRequest('n1', ['increment-unsynced'])).toEqual(replyWith(6));
@@ -428,7 +432,7 @@ describe('nodes that exit unexpectedly', { tags: ['deep'] }, () => {
 });
 
 describe('marks', { tags: ['deep'] }, () => {
-  test('waiting for a mark returns the next node that reaches it', async () => {
+  test('waiting for a coverage mark returns the next node that reaches it', async () => {
     await startHost();
     const signal = new AbortController().signal;
     await sendRequest('n1', ['mark', 'elected']);
@@ -445,7 +449,7 @@ describe('marks', { tags: ['deep'] }, () => {
     expect(await host.reached('elected', other.signal)).toBeUndefined();
   });
 
-  test('marks are also observed on a node that starts later', async () => {
+  test('coverage marks are also observed on a node that starts later', async () => {
     await startHost();
     await host.crash('n1');
     const next = host.reached('elected', new AbortController().signal);
@@ -454,7 +458,7 @@ describe('marks', { tags: ['deep'] }, () => {
     expect(await next).toBe('n1');
   });
 
-  test('no mark is reported after the host stops', async () => {
+  test('no coverage mark is reported after the host stops', async () => {
     await startHost();
     const next = host.reached('elected', new AbortController().signal);
     await host.stop();
@@ -514,7 +518,7 @@ describe.runIf(process.platform === 'linux')("invalid data at a node's port", { 
     expect(events).toEqual([]);
   });
 
-  test('a connection without the secret is closed and counted', async () => {
+  test("a connection to a node without the run's secret token is closed and counted", async () => {
     const strangers: string[] = [];
     await startHost({ nodes: ['n1', 'n2'], onForeignConnection: (node) => strangers.push(node) });
     const socket = connect(listeningSocketsOf(pidOf('n1'))[0]!);

@@ -104,12 +104,12 @@ describe('a registration with the supervisor', () => {
   test.each([
     { group: 4711, alive: true, started: '12345' },
     { group: 4711, alive: false, started: '' },
-  ])('the registration %j round-trips through its encoding', (registration) => {
+  ])('the cleanup registration %j round-trips through its encoding', (registration) => {
     expect(readRegistration(writeRegistration(registration))).toEqual(registration);
   });
 
   test.each(['', '+', '+ ', '+ 1 2', '+ 0 2', '+ -5 2', '+ 12', '* 12 3', '+ 12 3 4', '+ 12 x', '+ 1e3 1'])(
-    'the malformed registration %j is ignored',
+    'the malformed cleanup registration %j is ignored',
     (line) => expect(readRegistration(line)).toBeUndefined(),
   );
 });
@@ -127,7 +127,7 @@ describe('a folder to be removed', () => {
     join(tmpdir(), 'other'),
     join(tmpdir(), 'faultline-1/..'),
     join(tmpdir(), 'a/faultline-1'),
-  ])('a folder that no run could have created is not removed: %s', (path) =>
+  ])('cleanup does not remove a folder that no run could have created: %s', (path) =>
     expect(readFolder(writeFolder(path))).toBeUndefined(),
   );
 });

@@ -45,7 +45,7 @@ function dial(): Socket {
   return socket;
 }
 
-test('a connection that presents the secret is forwarded with all its data, however it is chunked', async () => {
+test("a proxy connection that presents the run's secret token is forwarded with all its data, however it is chunked", async () => {
   const said = encodeFrames(helloFrame('a', secret), messageFrame('one'), messageFrame('two'));
   const socket = dial();
   for (const byte of said.subarray(0, 12)) {
@@ -62,7 +62,7 @@ test.each([
   ['a hello without a secret', encodeFrames('["hello","a"]')],
   ['a message', encodeFrames(messageFrame('one'))],
   ['an HTTP request', Buffer.from('GET / HTTP/1.1\r\n\r\n')],
-])('a connection that sends %s is closed and counted, and belongs to no link', async (_, said) => {
+])('a proxy connection that sends %s is closed and counted, and belongs to no link', async (_, said) => {
   const socket = dial();
   const closed = new Promise((resolve) => socket.once('close', resolve));
   socket.write(said);
@@ -73,7 +73,7 @@ test.each([
   expect(receivedBytes.length).toBe(0);
 });
 
-test('idle connections are closed once there are too many, and do not block nodes', async () => {
+test('idle proxy connections are closed once there are too many, and do not block nodes', async () => {
   const silent = Array.from({ length: 80 }, dial);
   await expect.poll(() => silent.filter(({ closed }) => closed).length).toBeGreaterThanOrEqual(16);
   dial().write(encodeFrames(helloFrame('a', secret)));

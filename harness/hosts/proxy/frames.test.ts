@@ -25,7 +25,7 @@ const splitAt = (bytes: Buffer, cuts: readonly number[]): Buffer[] => {
   return [...ends, bytes.length].map((end, i) => bytes.subarray(ends[i - 1] ?? 0, end));
 };
 
-test('frames round-trip, however they are chunked', { tags: ['deep'] }, () => {
+test("the proxy's message frames round-trip, however they are chunked", { tags: ['deep'] }, () => {
   fc.assert(
     fc.property(fc.array(fc.string({ unit: 'binary', maxLength: 40 })), fc.array(fc.nat()), (texts, cuts) => {
       const assembler = new FrameAssembler();

@@ -130,7 +130,7 @@ test('an open link forwards and counts traffic in both directions', async () => 
   expect(await countersOf({ from: 'a', to: 'c' })).toEqual({ offered: 0, delivered: 0, mangled: 0 });
 });
 
-test('a frame that is sent in pieces arrives whole', async () => {
+test('the proxy delivers a message frame whole even if it is sent in pieces', async () => {
   const { near, far } = await openConnection();
   const bytes = encodeFrames('x'.repeat(300_000));
   for (let at = 0; at < bytes.length; at += 70_001) {
@@ -141,7 +141,7 @@ test('a frame that is sent in pieces arrives whole', async () => {
   expect(far.frames[1]).toHaveLength(300_000);
 });
 
-test('an unframed stream is forwarded unchanged', async () => {
+test('the proxy forwards a raw byte stream unchanged', async () => {
   const near = await dial('a', 'b');
   near.socket.write('GET / HTTP/1.1\r\n');
   await expect.poll(() => acceptedByNode['b']![0]?.bytes).toBe(16);
@@ -149,7 +149,7 @@ test('an unframed stream is forwarded unchanged', async () => {
   await expect.poll(() => acceptedByNode['b']![0]?.bytes).toBe(18);
 });
 
-test('a FIN is forwarded, and the other direction stays open', async () => {
+test('the proxy forwards a FIN, and keeps the other direction open', async () => {
   const { near, far } = await openConnection();
   near.socket.end(encodeFrames('last'));
   await expect.poll(() => far.ended).toBe('fin');
@@ -227,7 +227,7 @@ test('the proxy records whether each message was delivered', async () => {
 });
 
 describe('the cut mode stall', () => {
-  test('a one-way stall holds only that direction, and the heal delivers everything in order', async () => {
+  test('a link stalled in one direction buffers only that direction, and delivers everything in order when healed', async () => {
     const { near, far } = await openConnection();
     await cutLinks([linkAToB], 'stall');
     const before = await countersOf(linkAToB);
@@ -242,7 +242,7 @@ describe('the cut mode stall', () => {
     await expect.poll(() => far.frames).toEqual(['hello', ...numbers]);
   });
 
-  test('a stall holds data that flows towards the connecting side', async () => {
+  test('a stalled link also buffers data that flows towards the connecting side', async () => {
     const { near, far } = await openConnection();
     await cutLinks([linkBToA], 'stall');
     const before = await countersOf(linkBToA);
@@ -256,14 +256,14 @@ describe('the cut mode stall', () => {
     await expect.poll(() => near.frames).toEqual(['welcome', 'answer']);
   });
 
-  test('a stall between two nodes does not affect other links', async () => {
+  test('stalling the link between two nodes does not affect other links', async () => {
     await cutLinks([linkAToB, linkBToA], 'stall');
     const { far } = await openConnection('a', 'c');
     expect(far.frames).toEqual(['hello']);
     expect((await openConnection(CLIENTS, 'b')).far.frames).toEqual(['hello']);
   });
 
-  test('a stall holds new connections and their data until the heal', async () => {
+  test('a stalled link holds back new connections and their data until it is healed', async () => {
     await cutLinks([linkAToB], 'stall');
     const near = await dial('a', 'b');
     near.send('hello', 'one');
@@ -273,7 +273,7 @@ describe('the cut mode stall', () => {
     await expect.poll(() => acceptedByNode['b']![0]?.frames).toEqual(['hello', 'one']);
   });
 
-  test('data from a client that gave up is still delivered after the heal', async () => {
+  test('a stalled link still delivers the data of a client that gave up, once it is healed', async () => {
     await cutLinks([linkAToB], 'stall');
     const near = await dial('a', 'b');
     near.socket.end(encodeFrames('hello', 'last words'));
@@ -283,7 +283,7 @@ describe('the cut mode stall', () => {
     expect(acceptedByNode['b']![0]?.frames).toEqual(['hello', 'last words']);
   });
 
-  test('a stall holds the end of a connection until the heal', async () => {
+  test('a stalled link holds back the close of a connection until it is healed', async () => {
     const { near, far } = await openConnection();
     await cutLinks([linkAToB], 'stall');
     near.socket.end(encodeFrames('last'));
@@ -296,7 +296,7 @@ describe('the cut mode stall', () => {
     expect(far.frames).toEqual(['hello', 'last']);
   });
 
-  test('a stall also holds back a partially sent frame', async () => {
+  test('a stalled link also holds back a partially sent frame', async () => {
     const { near, far } = await openConnection();
     const bytes = encodeFrames('in two halves');
     near.socket.write(bytes.subarray(0, 7));
@@ -310,7 +310,7 @@ describe('the cut mode stall', () => {
   });
 
   test(
-    'a full stall buffer applies backpressure to the sender and loses nothing',
+    'a stalled link with a full buffer applies backpressure to the sender and loses nothing',
     { tags: ['deep'] },
     async () => {
       const { near, far } = await openConnection();
@@ -341,7 +341,7 @@ describe('the cut mode stall', () => {
 });
 
 describe('the cut mode reset', () => {
-  test("a reset ends the link's connections and refuses new ones", async () => {
+  test("a partition in reset mode ends the link's connections and refuses new ones", async () => {
     const { near, far } = await openConnection();
     await cutLinks([linkAToB], 'reset');
     await expect.poll(() => [near.ended, far.ended]).toEqual(['reset', 'reset']);
@@ -352,7 +352,7 @@ describe('the cut mode reset', () => {
     expect((await openConnection()).far.frames).toEqual(['hello']);
   });
 
-  test('after a one-way reset, a connection from the other side survives until data flows in the cut direction', async () => {
+  test('after a one-way partition in reset mode, a connection from the other side survives until data flows in the cut direction', async () => {
     const near = await dial('b', 'a');
     near.send('hello');
     await expect.poll(() => acceptedByNode['a']![0]?.frames).toEqual(['hello']);
@@ -380,7 +380,7 @@ describe('the cut mode reset', () => {
     },
   );
 
-  test('a reset closes stalled connections', async () => {
+  test('a partition in reset mode closes stalled connections', async () => {
     const { near, far } = await openConnection();
     await cutLinks([linkAToB], 'stall');
     const held = await dial('a', 'b');
@@ -390,7 +390,7 @@ describe('the cut mode reset', () => {
 });
 
 describe('the cut mode discard', () => {
-  test('a discard permanently drops whole messages in one direction', async () => {
+  test('a partition in discard mode permanently drops whole messages in one direction', async () => {
     const { near, far } = await openConnection();
     await cutLinks([linkAToB], 'discard');
     const before = await countersOf(linkAToB);
@@ -404,7 +404,7 @@ describe('the cut mode discard', () => {
     await expect.poll(() => far.frames).toEqual(['hello', 'kept']);
   });
 
-  test('a discard keeps the handshake of a new connection, so that it works after the heal', async () => {
+  test('a partition in discard mode keeps the handshake of a new connection, so that it works after the heal', async () => {
     await cutLinks([linkAToB, linkBToA], 'discard');
     const near = await dial('a', 'b');
     near.send('hello', 'lost');
@@ -415,7 +415,7 @@ describe('the cut mode discard', () => {
     await expect.poll(() => acceptedByNode['b']![0]?.frames).toEqual(['hello', 'kept']);
   });
 
-  test('a discard holds the end of a connection until the heal', async () => {
+  test('a partition in discard mode holds back the close of a connection until it is healed', async () => {
     const { near, far } = await openConnection();
     await cutLinks([linkAToB], 'discard');
     near.socket.end(encodeFrames('lost'));
@@ -428,7 +428,7 @@ describe('the cut mode discard', () => {
     expect(far.frames).toEqual(['hello']);
   });
 
-  test('a discard drops what a stall or a delay had buffered', async () => {
+  test('a partition in discard mode drops what a stalled or delayed link had buffered', async () => {
     const { near, far } = await openConnection();
     await cutLinks([linkAToB], 'stall');
     near.send('held');
@@ -439,7 +439,7 @@ describe('the cut mode discard', () => {
     await expect.poll(() => far.frames).toEqual(['hello', 'kept']);
   });
 
-  test('a discard keeps the stream aligned to frames, wherever cuts and heals occur', async () => {
+  test('a partition in discard mode drops only whole message frames, whenever it starts and ends', async () => {
     const { near, far } = await openConnection();
     const sent = Array.from({ length: 200 }, (_, i) => `${i}:${'y'.repeat((i * 37) % 90)}`);
     const bytes = encodeFrames(...sent);
@@ -464,7 +464,7 @@ describe('the cut mode discard', () => {
     expect(sent.filter((frame) => arrived.includes(frame))).toEqual(arrived);
   });
 
-  test('a discard resets an unframed stream, because dropping bytes would corrupt it', async () => {
+  test('a partition in discard mode resets a raw byte stream, because dropping bytes would corrupt it', async () => {
     const near = await dial('a', 'b');
     near.socket.write('GET / HTTP/1.1\r\n');
     await expect.poll(() => acceptedByNode['b']![0]?.bytes).toBe(16);
@@ -479,7 +479,7 @@ describe('delays', () => {
   const shape = (link: Link, delay: number, jitter: number) =>
     proxy.sendCommand({ kind: 'shape', links: [link], shape: { delay, jitter } });
 
-  test('a delay slows each message in one direction by at least its length, and keeps the order', async () => {
+  test('a delay fault slows each message in one direction by at least the given time, and keeps the order', async () => {
     const { near, far } = await openConnection();
     await shape(linkAToB, 60, 40);
     const arrivals: number[] = [];
@@ -511,7 +511,7 @@ describe('delays', () => {
     expect(performance.now() - start).toBeGreaterThanOrEqual(60);
   });
 
-  test('ending the delay flushes the messages in transit', async () => {
+  test('ending a delay fault flushes the messages in transit', async () => {
     const { near, far } = await openConnection();
     await shape(linkAToB, 3_600_000, 0);
     near.send('slow');
@@ -654,7 +654,7 @@ describe('packet faults', { tags: ['deep'] }, () => {
     expect(first).toEqual([...first].sort((a, b) => Number(a) - Number(b)));
   });
 
-  test('packet faults do not affect an unframed stream', async () => {
+  test('packet faults do not affect a proxied byte stream that has no message frames', async () => {
     await mangle(linkAToB, { loss: 1, duplicate: 1, reorder: 1 });
     const near = await dial('a', 'b');
     near.socket.write('GET / HTTP/1.1\r\n');
@@ -664,7 +664,7 @@ describe('packet faults', { tags: ['deep'] }, () => {
 });
 
 describe('control commands', { tags: ['deep'] }, () => {
-  test('a command for an unknown link or node is rejected and changes nothing', async () => {
+  test('a proxy command for an unknown link or node is rejected and changes nothing', async () => {
     const { near, far } = await openConnection();
     await expect(cutLinks([linkAToB, { from: 'a', to: 'z' }], 'stall')).rejects.toThrow(
       'no link from a to z',
@@ -674,7 +674,7 @@ describe('control commands', { tags: ['deep'] }, () => {
     await expect.poll(() => far.frames).toEqual(['hello', 'through']);
   });
 
-  test('a control command is acknowledged promptly while traffic flows', async () => {
+  test('the proxy acknowledges a control command promptly while traffic flows', async () => {
     const { near, far } = await openConnection();
     let flowing = true;
     const flood = () => {
@@ -745,7 +745,7 @@ describe('proxy addresses', { tags: ['deep'] }, () => {
     watch.destroy();
   });
 
-  test('a proxy address identifies a node by its processes, even those in a separate session', async () => {
+  test('the proxy identifies a connecting node by its processes, even those in a separate session', async () => {
     const dial = `require('net').connect(${port}, '${front}').write('from a')`;
     const started = spawn(process.execPath, ['-e', dial], {
       env: { OF: 'a' },

@@ -55,7 +55,7 @@ test('a crash may keep a prefix of the unsynced appends and tear the next one', 
   expect(text('log')).toBe('onetw');
 });
 
-test('replace is atomic, even with torn writes', () => {
+test('file replacement on a simulated disk is atomic, even with torn writes', () => {
   const { queue, disk, text } = setUpDisk();
   disk.replace('vote', bytesOf('old'));
   queue.run(10);

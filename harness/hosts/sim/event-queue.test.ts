@@ -10,7 +10,7 @@ interface ScheduledEvent {
   readonly event: SimEvent;
 }
 
-test('events run in order of time, then of scheduling; cancelled events never run', () => {
+test('simulator events run in order of time, then of scheduling; cancelled events never run', () => {
   const step = fc.oneof(
     { weight: 4, arbitrary: fc.record({ kind: fc.constant('ask' as const), of: fc.nat(20) }) },
     { weight: 1, arbitrary: fc.record({ kind: fc.constant('ask for many' as const), of: fc.nat(20) }) },

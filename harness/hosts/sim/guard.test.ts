@@ -43,7 +43,7 @@ test.each(forbiddenCalls.slice(0, -1))(
   },
 );
 
-test('a guarded global function stays guarded after it is replaced or restored', () => {
+test("the simulator's determinism guard still covers a global function after it is replaced or restored", () => {
   runAsNode('n1', () => undefined, undefined);
   const found = process.nextTick;
   const other = ((): void => undefined) as typeof process.nextTick;
@@ -59,7 +59,7 @@ test('a guarded global function stays guarded after it is replaced or restored',
   );
 });
 
-test('globals behave normally outside node code', () => {
+test("the simulator's determinism guard leaves globals working normally outside node code", () => {
   runAsNode('n1', () => undefined, undefined);
   expect(Date.now()).toBeGreaterThan(1e12);
   expect(new Date(5).getTime()).toBe(5);
@@ -100,7 +100,7 @@ test('a node that reads the real clock ends the run and is not reported as crash
   expect(() => startHost(() => void Date.now())).toThrow(/n1 used Date\.now\(\).*env\.now\(\)/);
 });
 
-test("using a node's env outside of a handler ends the run with an error", () => {
+test("using a simulated node's `env` outside of a handler ends the run with an error", () => {
   let kept: Env | undefined;
   startHost((env) => (kept = env));
   expect(() => kept!.setTimer(5)).toThrow(/outside of a handler/);
@@ -124,7 +124,7 @@ test('a node that throws exits like a process, without local paths in its reason
   expect(host.state('n1')).toBe('exited');
 });
 
-test('host code may use timers while it handles the exit of a node', () => {
+test("the simulator's own code may use timers while it handles the exit of a node", () => {
   const system: System = {
     name: 'ends-itself',
     about: '',

@@ -174,7 +174,7 @@ test('a request to a node that is cut off times out, and may still arrive after 
   expect(answers).toHaveLength(1);
 });
 
-test('a reset connection gives an unknown outcome, and a refused one does not', async () => {
+test('in simulation, a reset connection gives a request an unknown outcome, and a refused one does not', async () => {
   const { host, ask, run } = setUpHost();
   const before = ask('x', 500);
   await host.cut(clientLinksOf('n1'), 'reset');
@@ -217,7 +217,7 @@ test('a disk failure reaches the node before any other event, including a simult
   expect(seen()).toContain('synced');
 });
 
-test('a clock fault affects env.now and nothing else', async () => {
+test("a simulated clock fault affects the node's clock (`env.now`) and nothing else", async () => {
   const { host, run, seen } = setUpHost();
   await host.skew('n1', { offset: 1000, rate: 2 });
   run(20);
@@ -229,7 +229,7 @@ test('a clock fault affects env.now and nothing else', async () => {
   expect(await host.clockError('n1')).toBe(0);
 });
 
-test('waiting for a mark returns the first node that reaches it, and can be aborted', async () => {
+test('waiting for a coverage mark returns the first node that reaches it, and can be aborted', async () => {
   const { host, ask, run } = setUpHost();
   const never = new AbortController().signal;
   const waiting = host.reached('marked', never);

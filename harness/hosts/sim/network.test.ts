@@ -43,7 +43,7 @@ test('messages of a link arrive in order, each after its latency', () => {
   expect(Math.max(...times)).toBeLessThan(50);
 });
 
-test('stall holds messages, and the heal delivers them in order, before newer ones', () => {
+test('a stalled simulated link buffers messages, and delivers them in order when healed, before newer ones', () => {
   const { queue, network, arrived, send } = setUpNetwork();
   send();
   network.cut([LINK], 'stall');
@@ -59,7 +59,7 @@ test('stall holds messages, and the heal delivers them in order, before newer on
 });
 
 test.each(['discard', 'reset'] as const)(
-  'a cut in the mode %s loses only the messages that would arrive during it',
+  'a simulated partition in the mode %s loses only the messages that would arrive during it',
   (mode) => {
     const { queue, network, arrived, send } = setUpNetwork();
     network.cut([LINK], mode);
@@ -72,7 +72,7 @@ test.each(['discard', 'reset'] as const)(
   },
 );
 
-test('a held message arrives when it is released, unless its link is cut by then', () => {
+test('a message that the simulated network holds back arrives when released, unless its link is cut by then', () => {
   const { queue, network, arrived, send } = setUpNetwork();
   const waiting: (() => void)[] = [];
   network.interceptArrival = (link, parcel) => waiting.push(() => network.admit(link, parcel));
@@ -87,7 +87,7 @@ test('a held message arrives when it is released, unless its link is cut by then
   expect(arrived).toEqual([3, 2]);
 });
 
-test('a cut affects only one direction of a link', () => {
+test('a simulated link cut affects only one direction of a link', () => {
   const { queue, network, arrived, send } = setUpNetwork();
   network.cut([REVERSE_LINK], 'discard');
   send();
@@ -119,7 +119,7 @@ test('the number of messages in transit on a link is bounded', () => {
   expect(arrived).toBe(100_001);
 });
 
-test('each link has its own constant base latency', () => {
+test('each simulated link has its own constant base latency', () => {
   const longest = Array.from({ length: 20 }, (_, seed) => {
     const { queue, times, send } = setUpNetwork({ latency: { min: 0, max: 100 } }, seed);
     for (let i = 0; i < 300; i++) {
@@ -164,7 +164,7 @@ test('loss, duplication and reordering occur at about the requested rates, and a
   expect(arrived).not.toEqual([...arrived].sort((a, b) => a - b));
 });
 
-test('a duplicated message is a separate copy', () => {
+test('a message that the simulated network duplicates is a separate copy', () => {
   const { queue, network } = setUpNetwork({ duplicate: 0.9 });
   const link = network.link('n1', 'n2');
   const arrived: unknown[] = [];
@@ -176,14 +176,14 @@ test('a duplicated message is a separate copy', () => {
   expect(new Set(arrived).size).toBe(arrived.length);
 });
 
-test('at-most-once messages are never duplicated', () => {
+test('the simulated network never duplicates messages that are sent as at-most-once', () => {
   const { queue, arrived, send } = setUpNetwork({ duplicate: 0.9 });
   for (let i = 0; i < 200; i++) send(true);
   queue.run(100);
   expect(arrived).toEqual(numbersUpTo(200));
 });
 
-test('a delay applies until it is removed', () => {
+test('a delay on a simulated link applies until it is removed', () => {
   const { queue, network, times, send } = setUpNetwork();
   network.shape([LINK], { delay: 100, jitter: 50 });
   send();

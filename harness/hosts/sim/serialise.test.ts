@@ -24,7 +24,7 @@ test('a simulated message arrives as if it had been serialized as JSON', () => {
   );
 });
 
-test('binary data arrives as a copy, and counts with its byte length', () => {
+test('binary data in a simulated message arrives as a copy, and counts with its byte length', () => {
   const bytes = Uint8Array.of(1, 2, 3);
   const { json, size } = serialise({ at: -0, bytes });
   expect(json).toEqual({ at: 0, bytes: Uint8Array.of(1, 2, 3) });
@@ -33,7 +33,7 @@ test('binary data arrives as a copy, and counts with its byte length', () => {
   expect(json).toEqual({ at: 0, bytes: Uint8Array.of(1, 2, 3) });
 });
 
-test('-0, NaN and undefined behave as in JSON', () => {
+test('-0, NaN and undefined in a simulated message behave as in JSON', () => {
   const { json } = serialise({ a: -0, b: NaN, c: undefined, d: [undefined, Infinity] } as unknown as Json);
   expect(json).toEqual({ a: 0, b: null, d: [null, null] });
   expect(Object.is((json as { a: number }).a, 0)).toBe(true);

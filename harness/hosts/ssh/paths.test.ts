@@ -16,12 +16,12 @@ test.each([
   ['/my app/../build/a+b', '/R/upload/build/a+b'],
   ['cd "/my app"; run', 'cd "/R/upload/my app"; run'],
   ['/my app/out/nodes/n1/data', '/R/data'],
-])('the local path %s is translated to %s', (text, expected) => {
+])('the local path %s is translated to %s on the SSH machine', (text, expected) => {
   expect(translatePath(text)).toBe(expected);
   expect(translatePath(expected)).toBe(expected);
 });
 
 test.each(['/my app/server2', '/my app/installed', '/opt/my app/server', 'http://host/build/a+b'])(
-  'the path %s is not translated, because it was not uploaded',
+  'the path %s is not translated to a remote path, because it was not uploaded',
   (text) => expect(translatePath(text)).toBe(text),
 );

@@ -22,7 +22,7 @@ const setUpNetwork = (settings: Partial<NetworkSettings> = {}) => {
 const links = [{ from: 'n0', to: 'n1' }];
 
 describe('the network between nodes', () => {
-  test('a cut drops messages and a stall holds them, and both are counted', () => {
+  test('on the Maelstrom network, a cut link drops messages and a stalled link buffers them, and both are counted', () => {
     const { network, say, fates, heard } = setUpNetwork();
     say(1);
     network.cut(links, 'discard');

@@ -88,7 +88,7 @@ test.each([
   expect(await applyPass(pass, plan, () => false)).toBe(plan);
 });
 
-test('shrinking keeps the cut mode stall only if the failure needs it', async () => {
+test('shrinking keeps a partition in stall mode only if the failure needs that mode', async () => {
   const stalls = (of: Plan): boolean =>
     faultsOf(of).some(({ effect }) => effect.fault === 'partition' && effect.mode === 'stall');
   const needed = await reliableMessages.shrink(failingRun(plan), recordingAttempt(stalls).attempt);
@@ -256,7 +256,7 @@ describe('times', () => {
     expect(second).toBeLessThan(700);
     expect(left.time).toBe(10_000 - (9000 - second!));
   });
-  test('when shrinking closes a gap, a fault that spans it is shortened accordingly', async () => {
+  test('when shrinking removes an idle period, a fault that spans it is shortened accordingly', async () => {
     const one = planOf({
       operations: [listedOperation(0, 0, 'k1'), listedOperation(4000, 0, 'k1')],
       schedule: [pauseFault(0, 4000, 'n1')],
@@ -280,7 +280,7 @@ describe('times', () => {
       expect(eventTimesOf(await applyPass(roundTimes, closed, () => true))).toEqual([0]);
     }
   });
-  test('with a threshold, shrinking closes only large gaps', async () => {
+  test('with a threshold, shrinking removes only long idle periods between operations', async () => {
     const three = planOf({
       operations: [0, 50, 8000].map((at) => listedOperation(at, 0, 'k1')),
       schedule: [],
@@ -319,7 +319,7 @@ describe('settings', () => {
     );
     expect(left.system.options).toEqual({ electionTimeout: 150, snapshotEvery: 50, preVote: true });
   });
-  test('shrinking lowers counts that the plan set, and leaves default counts unchanged', async () => {
+  test('shrinking lowers numeric system options that the plan set, and leaves default values unchanged', async () => {
     const low = await applyPass(
       lowerCountOptions(options),
       set({ snapshotEvery: 50 }),
@@ -383,11 +383,11 @@ describe('generated operations and faults', () => {
     const { rate, clients, keys } = left.workload;
     expect([rate, clients, keys]).toEqual([25, 8, 4]);
   });
-  test('shrinking removes unneeded nemesis lanes', async () => {
+  test('shrinking removes unneeded nemesis entries', async () => {
     const left = await applyPass(fewerLanes, drawn, (p) => p.nemesis.some(({ fault }) => fault === 'crash'));
     expect(left.nemesis.map(({ fault }) => fault)).toEqual(['crash']);
   });
-  test('when nodes are removed, a lane that targets one is removed or renamed with it', async () => {
+  test('when shrinking removes nodes, a nemesis entry that targets a node is removed or renamed with it', async () => {
     const left = await applyPass(fewerNodes(1), drawn, (p) => p.nemesis.length === 2);
     expect(left.system.nodes).toBe(1);
     expect(left.nemesis[0]).toMatchObject({ target: { node: 'n1' } });

@@ -14,7 +14,7 @@ workload:
     - { at: 1ms, client: 1, f: txn, value: [[r, k2, null]] }
 `;
 
-test('shrinking keeps only the transaction steps that the failure needs', async () => {
+test('shrinking keeps only the reads and writes of a transaction that the failure needs', async () => {
   const resolved = resolvePlan(PLAN, 'p.yaml', {}, await loadCatalogue());
   if (!('plan' in resolved)) throw new Error(JSON.stringify(resolved.problems));
   const failing = { plan: resolved.plan } as FailingRun;

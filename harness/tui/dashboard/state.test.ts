@@ -14,7 +14,7 @@ beforeAll(async () => {
 const applyEvents = (events: readonly RunEvent[], before = INITIAL_STATE): DashboardState =>
   events.reduce(stateAfter, before);
 
-test('totals, rates and the clock are updated each second, and the number of stored seconds is bounded', () => {
+test('the dashboard updates totals, rates and the clock each second, and stores a bounded number of seconds', () => {
   const picture = applyEvents([
     ...sceneEvents('calm', plan, '/run'),
     ...Array.from({ length: 8000 }, (_, i) => secondEvent(i + 9)),
@@ -26,7 +26,7 @@ test('totals, rates and the clock are updated each second, and the number of sto
   );
 });
 
-test('a node that stops answering keeps its last status, marked as stale', () => {
+test('the dashboard keeps the last status of a node that stops answering, marked as stale', () => {
   const calm = applyEvents(sceneEvents('calm', plan, '/run'));
   const silent: RunEvent = {
     kind: 'look',
@@ -43,7 +43,7 @@ test('a node that stops answering keeps its last status, marked as stale', () =>
   expect(back).toMatchObject({ state: 'up', isResponsive: true, status: { term: 4 } });
 });
 
-test('node states after a fault are shown before the next status sample', () => {
+test('the dashboard shows node states after a fault without waiting for the next status sample', () => {
   const calm = applyEvents(sceneEvents('calm', plan, '/run'));
   const states = [{ node: 'n2', state: 'down' as const }];
   const down = applyEvents([{ kind: 'states', states, ms: 9000 }], calm);
@@ -51,7 +51,7 @@ test('node states after a fault are shown before the next status sample', () => 
   expect(down.nodes[0]).toEqual(calm.nodes[0]);
 });
 
-test('a fault is active from its start to its stop, and a skipped or failed one is never active', () => {
+test('the dashboard shows a fault as active from its start to its stop, and a skipped or failed one is never active', () => {
   const picture = applyEvents([
     fault(1, 'nemesis-0', 'invoke', 'pause.start', {}),
     fault(1.1, 'nemesis-0', 'ok', 'pause.start', { about: 'n1' }),
@@ -76,7 +76,7 @@ test('a fault is active from its start to its stop, and a skipped or failed one 
   expect(faultsDuring(picture.faults, 2090, 3000), 'ten milliseconds of two thousand').toEqual([]);
 });
 
-test('a manual fault is tracked from its request until it is healed', () => {
+test('the dashboard tracks a manually injected fault from its request until it is healed', () => {
   const asked = applyEvents([fault(1, 'nemesis-hand', 'invoke', 'pause.start', {})]);
   expect(manualFault(asked)).toMatchObject({ lane: 'hand', about: undefined });
   const on = applyEvents([fault(1.1, 'nemesis-hand', 'ok', 'pause.start', { about: 'n1' })], asked);
@@ -86,7 +86,7 @@ test('a manual fault is tracked from its request until it is healed', () => {
   expect(healed.timeline.map(({ text }) => text)).toEqual(['▼ pause by hand n1', '▲ pause by hand over']);
 });
 
-test('seconds in which the workload was paused are marked as paused', () => {
+test('the dashboard marks the seconds in which the workload was paused', () => {
   const picture = applyEvents([
     { kind: 'workload', paused: true, ms: 1000 },
     secondEvent(1),
@@ -111,7 +111,7 @@ test.each([
   expect(connectivityOf('n1', ['n1', 'n2', 'n3'], links)).toBe(reach);
 });
 
-test('a slow link does not mark a node as isolated', () => {
+test('the dashboard does not show a node with a slow link as isolated', () => {
   const shape = { delay: 5, jitter: 0 };
   const links = [
     { link: { from: 'n1', to: 'n2' }, shape },

@@ -30,7 +30,7 @@ function pressKeys(
   return { ui, actions };
 }
 
-test('number keys and Tab select panels, and the violation panel appears only after a violation', () => {
+test('number keys and Tab select dashboard panels, and the violation panel appears only after a violation', () => {
   const calm = stateOfScene('calm');
   expect(pressKeys(calm, ['2']).ui.tab).toBe('log');
   expect(pressKeys(calm, ['4']).ui.tab).toBe('faults');
@@ -39,7 +39,7 @@ test('number keys and Tab select panels, and the violation panel appears only af
   expect(pressKeys(stateOfScene('violation'), ['shift-tab']).ui.tab).toBe('violation');
 });
 
-test('each panel keeps its scroll position, and the log resets when another node is selected', () => {
+test('each dashboard panel keeps its scroll position, and the log resets when another node is selected', () => {
   const { ui } = pressKeys(stateOfScene('calm'), ['up', '2', 'home', 'right']);
   expect(ui).toMatchObject({
     tab: 'log',
@@ -49,7 +49,7 @@ test('each panel keeps its scroll position, and the log resets when another node
   expect(pressKeys(stateOfScene('calm'), ['left']).ui.node).toBe(4);
 });
 
-test('`p` pauses and resumes only while the workload is running', () => {
+test('the dashboard key `p` pauses and resumes the workload only while it is running', () => {
   const calm = stateOfScene('calm');
   expect(pressKeys(calm, ['p']).actions).toEqual([{ kind: 'pause' }]);
   expect(pressKeys({ ...calm, paused: true }, ['p']).actions).toEqual([{ kind: 'resume' }]);
@@ -58,7 +58,7 @@ test('`p` pauses and resumes only while the workload is running', () => {
   expect(over.ui).toMatchObject({ hint: 'the run is already ending', overlay: { kind: 'none' } });
 });
 
-test('a manual fault asks for a kind and a target, `h` heals it, and only one can be active', () => {
+test('the dashboard asks for the kind and target of a manual fault, `h` heals it, and only one can be active', () => {
   const calm = stateOfScene('calm');
   const { ui, actions } = pressKeys(calm, ['f', 'down', 'return', '3', 'return']);
   expect(actions).toEqual([
@@ -79,7 +79,7 @@ test('ending the run from the dashboard asks for confirmation', () => {
   expect(pressKeys(calm, ['e', 'y']).actions).toEqual([{ kind: 'end' }]);
 });
 
-test('Ctrl-C aborts from any view', () => {
+test('Ctrl-C aborts the run from any dashboard view', () => {
   for (const keys of [[], ['?'], ['f'], ['f', 'return'], ['e']]) {
     expect(pressKeys(stateOfScene('calm'), [...keys, 'ctrl-c']).actions, keys.join()).toEqual([
       { kind: 'interrupt' },
@@ -87,7 +87,7 @@ test('Ctrl-C aborts from any view', () => {
   }
 });
 
-test('a violation opens its panel at once, and the user is asked only once whether to continue', () => {
+test('a violation opens its dashboard panel at once, and the user is asked only once whether to continue', () => {
   const [calm, violated] = [stateOfScene('calm'), stateOfScene('violation')];
   const reading = pressKeys(calm, ['?']).ui;
   const shown = uiForState(reading, calm, violated);

@@ -29,14 +29,14 @@ test('comparing identical runs reports no difference', async () => {
   expect(found.measures.every((measure) => measure.one === measure.other)).toBe(true);
 });
 
-test('the comparison reports the first differing op and its differing fields', async () => {
+test('comparing two runs reports the first differing op and its differing fields', async () => {
   const found = await compareRuns(openRun(baseRun), openRun(differentRun));
   expect(found.plan).toEqual([{ name: 'seed', one: '7', other: '8' }]);
   expect(found.histories).toMatchObject({ kind: 'parts', index: 94 });
   expect([found.verdicts.one?.verdict, found.verdicts.other?.verdict]).toEqual(['invalid', 'valid']);
 });
 
-test('the comparison reports a history that continues after the other has ended', async () => {
+test('comparing two runs reports a history that continues after the other has ended', async () => {
   const longer = join(folder, 'longer.jsonl');
   writeFileSync(longer, readFileSync(join(baseRun, 'history.jsonl')));
   appendFileSync(longer, '{"index":98,"time":3000000000,"process":9,"type":"invoke","f":"get","key":"x"}\n');

@@ -85,7 +85,7 @@ test.each([
   expect('filter' in parsed && unknownFault(parsed.filter, text, faultWindows)?.problem).toBe(problem);
 });
 
-test('a line that is not an op matches only text filters', () => {
+test("a history line that is not an operation matches only the inspector's text filters", () => {
   const broken: Row = { kind: 'broken', text: '{"type":"ok", torn', problem: 'not JSON' };
   const finds = (text: string): boolean => {
     const parsed = parseFilter(text);

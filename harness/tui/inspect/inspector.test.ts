@@ -140,7 +140,7 @@ test(
   },
 );
 
-test('a compressed foreign history is checked and stepped through', async () => {
+test('the inspector checks and steps through a compressed history that another tool recorded', async () => {
   const lines = [
     '{:process 0 :type :invoke :f :write :value 1 :time 1000000}',
     '{:process 0 :type :ok :f :write :value 1 :time 2000000}',
@@ -175,7 +175,7 @@ test(
   },
 );
 
-test('the screen follows the size of the terminal, small and large', { tags: ['deep'] }, async () => {
+test('the inspector follows the size of the terminal, small and large', { tags: ['deep'] }, async () => {
   const terminal = startInspector([EARLIER_RUN]);
   await terminal.frame('[1 summary]');
   terminal.type('c');
@@ -218,7 +218,7 @@ test('a missing path is reported before the terminal is changed', async () => {
   expect(terminal.raw()).not.toContain('\x1b[?1049h');
 });
 
-test('piped output shows the list, a run, ops and differences, as text and as JSON', async () => {
+test("the inspector's piped output shows the list, a run, ops and differences, as text and as JSON", async () => {
   const run = (...args: string[]) => faultlineIn(folder, 'inspect', ...args);
   const list = await run();
   expect(list.stdout.split('\n')).toEqual([

@@ -59,7 +59,7 @@ test('the rows of a history file are counted, and any row can be fetched by numb
   expect(history.rowOf(40_000)).toBeUndefined();
 });
 
-test('rowAt returns the first row at or after a time', async () => {
+test('`rowAt` returns the first row of a history at or after a time', async () => {
   const history = await loadHistory(`${historyLines(500).join('\n')}\n`);
   for (const row of [0, 1, 63, 64, 65, 640, 999]) {
     expect(history.rowAt(row * 1000)).toBe(row);
@@ -68,7 +68,7 @@ test('rowAt returns the first row at or after a time', async () => {
   expect(history.rowAt(999_001)).toBe(1000);
 });
 
-test('rows are available before the whole file is indexed', () => {
+test('the rows of a history are available before the whole file is indexed', () => {
   const history = historyOf(`${historyLines(20_000, 100).join('\n')}\n`);
   expect(history.isComplete).toBe(false);
   expect(history.length).toBeGreaterThan(100);

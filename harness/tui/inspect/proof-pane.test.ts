@@ -24,7 +24,7 @@ function renderPane(pane: ProofPane): readonly string[] {
   return pane.frame({ columns: 80, rows: 40 }).map((line) => line.map(({ text }) => text).join(''));
 }
 
-test('the proof pane steps through a proof, and Enter jumps to the op of the step', () => {
+test("the inspector's proof pane steps through the proof of a violation, and Enter jumps to the operation of a step", () => {
   const jumps: number[] = [];
   const pane = new ProofPane([WRITE_SKEW_PROOF], (index) => jumps.push(index));
   expect(renderPane(pane)).toEqual([
@@ -50,7 +50,7 @@ test('the proof pane steps through a proof, and Enter jumps to the op of the ste
   expect(jumps).toEqual([4]);
 });
 
-test('the proof pane switches between several proofs', () => {
+test("the inspector's proof pane switches between several proofs", () => {
   const pane = new ProofPane(
     [WRITE_SKEW_PROOF, { ...WRITE_SKEW_PROOF, name: 'stale read', level: 'strict-serializable' }],
     () => undefined,

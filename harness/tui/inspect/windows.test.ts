@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { FaultCollector, faultsStartingAt, windowsAt } from './windows.ts';
 
-test('a fault is shown as starting between the invocation and the completion of its start', () => {
+test('the inspector shows a fault as starting from the request to inject it until the injection completes', () => {
   const faults = new FaultCollector();
   faults.push({ index: 0, time: 10, process: 'nemesis-0', type: 'invoke', f: 'pause.start' });
   faults.push({ index: 1, time: 20, process: 'nemesis-0', type: 'ok', f: 'pause.start' });

@@ -13,7 +13,7 @@ function startShell(script: string, size = { columns: 40, rows: 5 }): Terminal {
   return terminal;
 }
 
-it('text that a command has erased is in the raw output but not on the screen', async () => {
+it('in the test terminal, text that a command has erased is in the raw output but not on the screen', async () => {
   const terminal = startShell(`printf 'first\\033[2J\\033[Hsecond'; read answer; echo "got $answer"; exit 3`);
   expect(await terminal.until('second')).not.toContain('first');
   expect(terminal.raw()).toContain('first');
@@ -23,14 +23,14 @@ it('text that a command has erased is in the raw output but not on the screen', 
   expect(terminal.lines()).toHaveLength(5);
 });
 
-it('a command sees the initial size and each resize', async () => {
+it('a command in the test terminal sees the initial size and each resize', async () => {
   const terminal = startShell(`trap 'stty size' WINCH; stty size; while :; do sleep 0.05; done`);
   await terminal.until('5 40');
   terminal.resize(60, 7);
   await terminal.until('7 60');
 });
 
-it('a timeout reports the content of the screen', async () => {
+it('a timeout while waiting on the test terminal reports the content of the screen', async () => {
   const terminal = startShell('echo something else');
   await expect(terminal.until('the thing')).rejects.toThrow(/never showed the thing[^]*something else/);
 });

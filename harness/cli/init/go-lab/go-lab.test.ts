@@ -54,7 +54,7 @@ test('init ignores an unfinished lab skeleton, and a package directory selects i
   expect(() => readLayout(join(folder, 'src/mr'))).toThrow('faultline go-test');
 });
 
-test('a repository with several copies of the labs, or none, is rejected', () => {
+test('init rejects a repository with several copies of the course labs, or none', () => {
   const folder = writeFiles(folderWith(), {
     'a/src/labrpc/x.go': '',
     'b/src/labrpc/x.go': '',
@@ -64,18 +64,21 @@ test('a repository with several copies of the labs, or none, is rejected', () =>
   expect(() => readLayout(join(folder, 'c/d/e'))).toThrow('no labrpc directory');
 });
 
-test.each(['../labrpc', 'labrpc'])('without go.mod, an import of "%s" becomes a module import', (path) => {
-  const folder = writeFiles(folderWith(), {
-    'src/labrpc/labrpc.go': 'package labrpc\n',
-    'src/raft/raft.go': `package raft\nimport "sync"\nimport "${path}"\n${SOLUTION_SOURCE}`,
-    'src/raft/config.go': 'package raft\ntype config struct{ t *testing.T }\n',
-  });
-  const files = projectFiles(readLayout(folder), new Set());
-  expect(files.get('raft/raft.go')).toBe(
-    `package raft\nimport "sync"\nimport "6.824/labrpc"\n${SOLUTION_SOURCE}`,
-  );
-  expect([...files.keys()].filter((file) => file.startsWith('raft/'))).toEqual(['raft/raft.go']);
-});
+test.each(['../labrpc', 'labrpc'])(
+  'in a Go lab without go.mod, init turns an import of "%s" into a module import',
+  (path) => {
+    const folder = writeFiles(folderWith(), {
+      'src/labrpc/labrpc.go': 'package labrpc\n',
+      'src/raft/raft.go': `package raft\nimport "sync"\nimport "${path}"\n${SOLUTION_SOURCE}`,
+      'src/raft/config.go': 'package raft\ntype config struct{ t *testing.T }\n',
+    });
+    const files = projectFiles(readLayout(folder), new Set());
+    expect(files.get('raft/raft.go')).toBe(
+      `package raft\nimport "sync"\nimport "6.824/labrpc"\n${SOLUTION_SOURCE}`,
+    );
+    expect([...files.keys()].filter((file) => file.startsWith('raft/'))).toEqual(['raft/raft.go']);
+  },
+);
 
 test('init copies only the needed declarations of a Go helper file, with their imports', () => {
   const source =
@@ -89,7 +92,7 @@ test('init copies only the needed declarations of a Go helper file, with their i
 describe('with Go', { tags: ['deep'] }, () => {
   beforeEach(needsGo);
 
-  test('a project builds without edits, is updated in place, and leaves the repository unchanged', async () => {
+  test('a project that init generates from a Go lab builds without edits, is updated in place, and leaves the repository unchanged', async () => {
     const folder = folderWith('lab');
     writeFiles(folder, { 'lab/raft/extra.go': 'package raft\n' });
     const before = folderContents(join(folder, 'lab'));

@@ -39,7 +39,7 @@ test.each([
   ['vaddph of AVX-512', '62f56c4858d9'],
   ['vprotd of XOP', '8fe878c2c107'],
   ['extrq', '660f78c00102'],
-])('the decoder finds the length of %s, and rejects it when it is cut short', (_, hex) => {
+])('the instruction decoder finds the length of %s, and rejects it when it is cut short', (_, hex) => {
   const [code, decoder] = [Buffer.from(hex, 'hex'), new Decoder()];
   expect([decoder.decode(code, 0), decoder.length]).toEqual([true, code.length]);
   expect(decoder.decode(code.subarray(0, -1), 0)).toBe(false);
@@ -69,7 +69,7 @@ test.each([
   expect(plainName(symbol)).toBe(name),
 );
 
-test('a function pattern matches with any number of complete leading qualifiers', () => {
+test('a function name pattern matches a symbol with any number of complete leading qualifiers', () => {
   const matching = ['Save', 'WAL.Save', '(*WAL).Save', 'wal.*', 'etcd/wal.WAL.Save', 'WAL::Save'];
   const patterns = [...matching, 'ave', 'AL.Save', 'WAL', 'snap.*'];
   expect(patterns.filter((each) => functionMatcher(each)('go.etcd.io/etcd/wal.(*WAL).Save'))).toEqual(
@@ -100,7 +100,7 @@ test.each([
 );
 
 describe.runIf(canCompile)('the breakpoint sites of a binary', () => {
-  test('the sites of a binary omit functions that contain data or cannot be decoded', async () => {
+  test('the breakpoint sites of a binary omit functions that contain data or cannot be decoded', async () => {
     const folder = await buildFixtures();
     const bodies = {
       plain: 'movq (%rdi), %rax; ret',
@@ -121,7 +121,7 @@ describe.runIf(canCompile)('the breakpoint sites of a binary', () => {
     expect(Object.keys(bodies).filter((name) => sitesIn(binary, path, name).length > 0)).toEqual(['plain']);
   });
 
-  test('sites are cached by content, and recomputed if the entry is damaged or the file changes', async () => {
+  test("a binary's breakpoint sites are cached by content, and recomputed if the entry is damaged or the file changes", async () => {
     const folder = await buildFixtures(BUILD_LIBRARY, 'cc -O2 -shared -fPIC -DFIXED -o fixed.so counter.c');
     const [path, cache] = [join(folder, 'counter.so'), join(folder, 'cache')];
     const binaries = new BinaryCache(cache);
@@ -137,7 +137,7 @@ describe.runIf(canCompile)('the breakpoint sites of a binary', () => {
     expect(binaries.load(path)!.sites).not.toEqual(first.sites);
   });
 
-  test('a truncated file or a script has no sites', async () => {
+  test('a truncated binary or a script has no breakpoint sites', async () => {
     const folder = await buildFixtures(BUILD_LIBRARY);
     truncateSync(join(folder, 'counter.so'), 2000);
     const binaries = new BinaryCache(join(folder, 'cache'));
@@ -151,17 +151,20 @@ describe.runIf(canCompile)('the breakpoint sites of a binary', () => {
     ['-g', { function: 'increment', file: expect.stringMatching(/counter\.c$/), line: 6 }],
     ['', { function: 'increment' }],
     ['-s -fvisibility=hidden', {}],
-  ])('sites are named as precisely as the compiler flags "%s" allow', async (flags, location) => {
-    const folder = await buildFixtures(`${BUILD_LIBRARY} ${flags}`);
-    const path = join(folder, 'counter.so');
-    const { id, sites } = new BinaryCache(join(folder, 'cache')).load(path)!;
-    const { start } = readFunctions(path).at(-1)!;
-    expect(sites.addresses).toContain(start);
-    expect([locate(path, id, [start]), locate(path, 'another', [start])]).toEqual([[location], [{}]]);
-  });
+  ])(
+    'breakpoint sites get source locations as precisely as the compiler flags "%s" allow',
+    async (flags, location) => {
+      const folder = await buildFixtures(`${BUILD_LIBRARY} ${flags}`);
+      const path = join(folder, 'counter.so');
+      const { id, sites } = new BinaryCache(join(folder, 'cache')).load(path)!;
+      const { start } = readFunctions(path).at(-1)!;
+      expect(sites.addresses).toContain(start);
+      expect([locate(path, id, [start]), locate(path, 'another', [start])]).toEqual([[location], [{}]]);
+    },
+  );
 
   test.runIf(isInstalled('go')).for(['', '-buildmode=pie', '-ldflags=-linkmode=external'])(
-    'sites are named in a stripped Go program that is built with "%s"',
+    'breakpoint sites get source locations in a stripped Go program that is built with "%s"',
     { tags: ['deep'] },
     async (flags) => {
       const folder = await buildFixtures(
@@ -189,7 +192,7 @@ describe.runIf(canCompile && isInstalled('objdump'))(
       ['C++', () => library('libstdc++.so.6')],
       ['Go', () => isInstalled('go') && `${execaSync('go', ['env', 'GOTOOLDIR']).stdout}/link`],
     ] as const)(
-      'the decoder finds the same instructions as objdump in %s',
+      'the instruction decoder finds the same instructions as objdump in %s',
       async ([kind, pathOf], { skip }) => {
         const path = pathOf() || skip('go is not on the PATH');
         const { functions, refused, instructions, evex, differences } = await compareWithObjdump(path);

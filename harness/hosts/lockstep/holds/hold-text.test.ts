@@ -13,7 +13,7 @@ const heldThread: HeldThread = {
   meanwhile: [{ pid: 100, thread: 1 }],
 };
 
-test('a hold is described by its source line, or else by its function or its address', () => {
+test('an injected thread delay is described by its source line, or else by its function or its address', () => {
   expect(
     [heldThread.location, { function: 'walCheckpoint' }, {}].map((location) =>
       holdText({ ...heldThread, location }),
@@ -25,7 +25,7 @@ test('a hold is described by its source line, or else by its function or its add
   ]);
 });
 
-test('the report says that a failure needs its holds, or a long hold, only if shrinking completed', () => {
+test('the report says that a failure needs its thread delays, or a long one, only if shrinking completed', () => {
   const long = [{ ...heldThread, lasted: 30 }];
   expect(holdLines(long, true).join('\n')).toMatch(
     /^The failure needs 1 hold:.*It needs a long hold \(30 ms\)/s,

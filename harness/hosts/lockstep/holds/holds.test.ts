@@ -27,7 +27,7 @@ describe.runIf(canRun)('holds', { tags: ['deep'] }, () => {
       'cc -O2 -s -pthread -o workers workers.c -ldl && cc -O2 -s -shared -fPIC -o libcounter.so counter.c',
     ],
   ])(
-    'holds expose a lost update between %s, and the recorded holds reproduce the run (%s)',
+    'injected thread delays expose a lost update between %s, and the recorded delays reproduce the run (%s)',
     (mode, command) =>
       withWarmTracer(async () => {
         const cwd = await buildFixtures(command);
@@ -46,7 +46,7 @@ describe.runIf(canRun)('holds', { tags: ['deep'] }, () => {
   );
 
   test.each(['mutex', 'spin-lock', 'timeout', 'signals'])(
-    'holds do not make the correct program "%s" fail, are reproducible, and stay within their limits',
+    'injected thread delays do not make the correct program "%s" fail, are reproducible, and stay within their limits',
     (name) =>
       withWarmTracer(async () => {
         const cwd = await buildFixtures('cc -O2 -pthread -o correct correct.c');
@@ -64,7 +64,7 @@ describe.runIf(canRun)('holds', { tags: ['deep'] }, () => {
       }),
   );
 
-  test('breakpoints do not change a run in which no thread is held', () =>
+  test('breakpoints do not change a run in which no thread is delayed', () =>
     withWarmTracer(async () => {
       const cwd = await buildFixtures('cc -O2 -pthread -o correct correct.c');
       for (const seed of SEEDS.slice(0, 10)) {

@@ -112,7 +112,7 @@ print(open('mapped', 'rb').read()[4095:4100])`;
     ['rename', 'a', 'a:x', 'b:x'],
     ['remove', 'b', 'b:x', ''],
   ] as const)(
-    'a mounted disk can hold a program before and after the operation %s',
+    'a mounted disk can block a program before and after the operation %s',
     async ([operation, file, ...states]) => {
       await run('rm before');
       const watches = (['before', 'after'] as const).map((when) => disk.watch({ when, operation, file }));

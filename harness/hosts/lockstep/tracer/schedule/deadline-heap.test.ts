@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import { createRandom } from '../../../../../nemesis/random.ts';
 import { DeadlineHeap, type HeapElement } from './deadline-heap.ts';
 
-test('the heap returns the earliest deadline after any sequence of additions and removals', () => {
+test("the scheduler's deadline heap returns the earliest deadline after any sequence of additions and removals", () => {
   const random = createRandom(1);
   const heap = new DeadlineHeap<HeapElement>();
   const items: HeapElement[] = [];

@@ -41,7 +41,7 @@ test("Go's sysmon thread wakes on time twice after another thread has blocked in
 });
 
 test.runIf(process.platform === 'linux')(
-  'the sleep of a second thread is not extended in a program that is not written in Go',
+  "the tracer does not extend the sleep of a non-Go program's second thread as it does for Go's sysmon",
   () => {
     expect(createThreadParker()(2, 'nanosleep', SHORT).deadline).toBe(SHORT);
   },
