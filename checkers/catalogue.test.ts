@@ -75,12 +75,12 @@ function withoutUndefined<T extends object>(object: T): T {
 describe.each<CheckerName>([...CHECKER_NAMES])('%s', (name) => {
   const entry = checkersByName[name];
 
-  test('the checker reports its own name in its result', async () => {
+  test('each checker reports its own name in its result', async () => {
     expect(entry.name).toBe(name);
     expect((await judge(entry.make(options), [])).checker).toBe(name);
   });
 
-  test('the checker returns unknown for an empty history', async () => {
+  test('each checker returns unknown for an empty history', async () => {
     expect((await judge(entry.make(options), [])).verdict).toBe('unknown');
   });
 
@@ -97,7 +97,7 @@ describe.each<CheckerName>([...CHECKER_NAMES])('%s', (name) => {
        1 0 info   read
        2 0 invoke read`,
     ],
-  ])('the checker rejects a malformed history: %s', async (_, text) => {
+  ])('each checker rejects a malformed history: %s', async (_, text) => {
     const { verdict, summary } = await judge(
       entry.make(options),
       ops(text.replaceAll('read', firstFunctionOf(name))),
@@ -110,7 +110,7 @@ describe.each<CheckerName>([...CHECKER_NAMES])('%s', (name) => {
 
   // Skip checkers with a model: they may throw on an unknown function, and `CheckerSet` then reports `unknown`.
   test.skipIf(entry.functions === undefined)(
-    'the checker never throws, and its details are serializable as JSON',
+    "no checker throws, and the result's details are serializable as JSON",
     async () => {
       await fc.assert(
         fc.asyncProperty(fc.oneof(arbitraryOps, pairedHistories), async (history) => {

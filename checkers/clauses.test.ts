@@ -263,12 +263,12 @@ const verdictOf = async (name: CheckerName, text: string, model: unknown): Promi
 describe.each(Object.entries(EXAMPLES_BY_CHECKER))('%s', (name, { correct, broken, model }) => {
   const check = name as CheckerName;
 
-  test('a correct history is valid', async () => {
+  test('each checker accepts a history that follows all of its rules', async () => {
     expect(await verdictOf(check, correct, model)).toBe('valid');
   });
 
   test.each(Object.entries(broken))(
-    'a history that breaks one rule is invalid: %s',
+    'each checker rejects a history that breaks one of its rules: %s',
     async (_, [part, instead]) => {
       const text = correct.replace(part, () => instead);
       expect(text).not.toBe(correct);

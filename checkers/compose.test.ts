@@ -7,7 +7,7 @@ import { composeVerdicts, type Checker } from './types.ts';
 const history = ops(`0 0 invoke put x 1
                      1 0 ok     put x`);
 
-test('an exception makes only the throwing checker unknown', async () => {
+test('when one of several checkers throws, only its own verdict becomes unknown', async () => {
   let pushed = 0;
   const inPush: Checker = {
     push: () => {

@@ -24,7 +24,7 @@ test('RPC calls and events are handled in the order in which they were sent', as
   expect(seen).toEqual([1, 2, 3]);
 });
 
-test("a call rejects with the handler's message, name and system error code", async () => {
+test("an RPC call rejects with the handler's message, name and system error code", async () => {
   const fail = (): void => {
     throw new RangeError('no room', { cause: Object.assign(new Error('write'), { code: 'ENOSPC' }) });
   };
@@ -35,7 +35,7 @@ test("a call rejects with the handler's message, name and system error code", as
   });
 });
 
-test('closing rejects pending and later calls with the reason, and drops events', async () => {
+test('closing an RPC channel rejects pending and later calls with the reason, and drops events', async () => {
   const peer = connectPeers({
     calls: { hang: () => new Promise<void>(() => {}) },
     events: { note: () => {} },
@@ -47,7 +47,7 @@ test('closing rejects pending and later calls with the reason, and drops events'
   await expect(peer.emit('note')).resolves.toBeUndefined();
 });
 
-test("an error in an event's handler ends the process instead of being ignored", async () => {
+test("an error in an RPC event's handler ends the process instead of being ignored", async () => {
   const script = `const { connect } = await import(${JSON.stringify(builtModule(import.meta.url, 'rpc').href)});
     connect(process, { events: { fail() { throw new Error('a bug'); } } });`;
   const child = spawn(process.execPath, ['--input-type=module', '-e', script], {

@@ -29,7 +29,7 @@ test('a short history is not compressed', () => {
   expect(readdirSync(folder)).toEqual(['history.jsonl']);
 });
 
-test('the run folder and a live reader have every line before, during and after compression', () => {
+test('the run folder and a live reader have every history line before, during and after compression', () => {
   const file = new HistoryFile(path, 1e6);
   const follower = new AppendedLines(path);
   const listings = new Set<string>();

@@ -25,10 +25,10 @@ test.each(EDN)('the EDN value %s is displayed as it was written', (text) => {
   if (!Array.isArray(value)) expect(embedded).toBe(`read ${text} → ${text}`);
 });
 
-test('values without tags are shown as JSON', () => {
+test('history values without EDN tags are shown as JSON', () => {
   expect(formatValue([1, null, { '#hashtag': 'a' }])).toBe('[1,null,{"#hashtag":"a"}]');
 });
 
-test('text that was truncated inside a tagged value is left unchanged', () => {
+test('formatting for display leaves text unchanged if it was truncated inside an EDN-tagged value', () => {
   expect(withoutTags('{"#keyword":"a"} {"#set":[1,')).toBe(':a {"#set":[1,');
 });

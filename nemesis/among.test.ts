@@ -18,7 +18,7 @@ test('a partition among some nodes cuts only the links between them', async () =
   expect(new Set(links)).toEqual(new Set(['n2→n4', 'n4→n2']));
 });
 
-test('a target is chosen among the named nodes only', async () => {
+test('a fault with `among` chooses its targets only from the named nodes', async () => {
   const scene = new NemesisFixture(3000);
   await scene.run([{ fault: 'pause', target: 'majority', among: ['n1', 'n3', 'n5'], timing }]);
   const targets = scene

@@ -20,7 +20,7 @@ const drift: NemesisEntry = {
 };
 const stopValueOf = (scene: NemesisFixture, index = 0) => scene.recordsOf('ok', 'clock.stop')[index]!.value;
 
-test('a clock bump is observed and then healed', async () => {
+test('a clock jump fault is confirmed to take effect, and is then healed', async () => {
   const scene = new NemesisFixture(3000, 3);
   await scene.run([bump(-250)]);
   expect(scene.transcript().slice(0, 4)).toEqual([
@@ -71,7 +71,7 @@ test('a clock strobe alternates between offsets, and the clock is observed ahead
   scene.expectHealed();
 });
 
-test("clock faults of several lanes add up, and healing one keeps the other's offset", async () => {
+test("clock faults of several nemesis entries add up, and healing one keeps the other's offset", async () => {
   const scene = new NemesisFixture(4000);
   await scene.run([
     { ...drift, timing: clockTiming(9999, 2000, 1000) },
@@ -101,7 +101,7 @@ test('clock offsets are sampled per node and are never zero', async () => {
 });
 
 describe('a wrong clock reading is detected', () => {
-  test('a clock fault is not observed if the clock stays correct', async () => {
+  test('a clock fault is reported as having no observed effect if the clock stays correct', async () => {
     const scene = new NemesisFixture(3000);
     scene.host.ignoresFaults = true;
     await scene.run([bump(500), { ...drift, target: { node: 'n2' } }]);
@@ -119,7 +119,7 @@ describe('a wrong clock reading is detected', () => {
     scene.expectHealed(); // the final heal undoes the skew after all
   });
 
-  test('a clock fault is not observed if the clock cannot be read', async () => {
+  test('a clock fault is reported as having no observed effect if the clock cannot be read', async () => {
     const scene = new NemesisFixture(3000);
     scene.host.failingChanges.set('clock-error', 9);
     await scene.run([bump(500)]);

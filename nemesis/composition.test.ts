@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { combineShapes, combineSkews, combineDiskFaults, clockErrorAt } from './composition.ts';
 
-test('delays add up, and probabilities combine as independent events', () => {
+test('the delays of overlapping network faults add up, and their probabilities combine as independent events', () => {
   const combined = combineShapes([
     { delay: 10, jitter: 1, loss: 0.5 },
     { delay: 5, jitter: 2, loss: 0.2, duplicate: 0.3 },
@@ -10,11 +10,11 @@ test('delays add up, and probabilities combine as independent events', () => {
   expect(combined).toEqual({ delay: 15, jitter: 3, loss: 0.6, duplicate: 0.3 });
 });
 
-test('a combined link shape omits fields that no shape sets', () => {
+test('combining the network faults on a link omits parameters that none of them sets', () => {
   expect(combineShapes([{ delay: 1, jitter: 0, loss: 0 }])).toEqual({ delay: 1, jitter: 0 });
 });
 
-test('clock offsets add up, including accumulated drift', () => {
+test('the offsets of overlapping clock faults add up, including accumulated drift', () => {
   const drifting = { offset: 0, rate: 1.5, since: 1000 };
   const ahead = { offset: 300, rate: 1, since: 2500 };
   expect(clockErrorAt(drifting, 3000)).toBe(1000);

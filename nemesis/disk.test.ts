@@ -4,7 +4,7 @@ import { clockTiming, crashEntry, diskEntry, pauseNodeEntry, NemesisFixture } fr
 const timing = clockTiming(9999, 1000, 1000);
 const stopValueOf = (scene: NemesisFixture) => scene.recordsOf('ok', 'disk.stop')[0]!.value;
 
-test('a slow disk is observed through its counters', async () => {
+test("a slow-disk fault is confirmed to take effect through the disk's counters", async () => {
   const scene = new NemesisFixture(3000, 3);
   await scene.run([diskEntry('n1', 'slow', timing)]);
   expect(scene.transcript().slice(0, 4)).toEqual([
@@ -47,7 +47,7 @@ test('a node that keeps running through a disk fault is not restarted', async ()
   scene.expectHealed();
 });
 
-test('a disk fault is not observed if the node did not use its disk', async () => {
+test('a disk fault is reported as having no observed effect if the node did not use its disk', async () => {
   const scene = new NemesisFixture(3000);
   scene.host.hasIdleDisks = true;
   await scene.run([diskEntry('n1', 'slow', timing)]);
@@ -136,7 +136,7 @@ test('a node that had exited unexpectedly is not restarted', async () => {
   expect(scene.host.activeFaults()).toEqual(['n1 halted']);
 });
 
-test('a failed restart is retried at the end', async () => {
+test('a failed restart after a disk fault is retried at the end of the run', async () => {
   const scene = new NemesisFixture(3000);
   scene.host.failingChanges.set('restart n1', 2);
   await scene.run([diskEntry('n1', 'fail', timing)]);

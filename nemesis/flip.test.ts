@@ -47,7 +47,7 @@ test('a node that does not notice a flipped bit keeps serving', async () => {
   scene.expectHealed();
 });
 
-test('bit flips affect at most a minority of nodes, across a run and all lanes', async () => {
+test('bit flips affect at most a minority of nodes, counted over the whole run and all nemesis entries', async () => {
   const scene = new NemesisFixture(20_000, 5);
   await scene.run([
     flipEntry('one', clockTiming(900, 100)),
@@ -73,7 +73,7 @@ test('no bit is flipped in a cluster of two nodes', async () => {
   expect(scene.recordsOf('ok', 'flip.start')[0]!.value).toEqual({ skipped: 'no minority of 2 nodes' });
 });
 
-test('a flip on an empty disk has no effect, and does not count against the minority', async () => {
+test('a bit flip on an empty disk has no effect, and does not count towards the limit on corrupted nodes', async () => {
   const scene = new NemesisFixture(3000);
   scene.host.nodesWithoutData.add('n2');
   await scene.run([flipEntry({ node: 'n2' }, timing)]);
@@ -100,7 +100,7 @@ test('a node that halted on a flipped bit stays down, whatever other faults targ
   scene.expectHealed();
 });
 
-test('a flip that fails midway is undone, except for the flipped bits', async () => {
+test('a bit-flip fault that fails midway is undone, except for the flipped bits', async () => {
   const scene = new NemesisFixture(3000);
   scene.host.failingChanges.set('flip n2', 1).set('flip n1', 1);
   await scene.run([flipEntry('minority', timing)], 3);
@@ -110,7 +110,7 @@ test('a flip that fails midway is undone, except for the flipped bits', async ()
   scene.expectHealed();
 });
 
-test('a replay flips the same bits', async () => {
+test("replaying a run's bit-flip faults flips the same bits", async () => {
   const scene = new NemesisFixture(3000);
   const happened = await scene.run([flipEntry('minority', timing)], 5);
   const parsed = parseSchedule(JSON.stringify(happened));

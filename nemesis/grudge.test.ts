@@ -71,7 +71,7 @@ test('a partition with a direction cuts only the links into, or only those out o
 });
 
 describe('majorities-ring', () => {
-  test('in a majorities ring, each node reaches a different majority, and none reaches all', () => {
+  test('in a majorities-ring partition, each node reaches a different majority, and none reaches all', () => {
     fc.assert(
       fc.property(seeds, nodeCounts, (seed, count) => {
         const nodes = nodeNames(count);
@@ -87,7 +87,7 @@ describe('majorities-ring', () => {
     );
   });
 
-  test('in a ring of five, each node reaches its two neighbours, and cuts are two-way', () => {
+  test('in a ring partition of five nodes, each node reaches its two neighbours, and cuts are two-way', () => {
     const cut = drawTestGrudge('majorities-ring', 5)!;
     const links = new Set(cut.links.map(linkText));
     expect(links.size).toBe(10);
@@ -95,7 +95,7 @@ describe('majorities-ring', () => {
     for (const node of nodeNames(5)) expect(reachableSenders(node, nodeNames(5), cut).length).toBe(3);
   });
 
-  test('in a ring of three, the links are cut one way around', () => {
+  test('in a ring partition of three nodes, links are cut in only one direction around the ring', () => {
     const cut = drawTestGrudge('majorities-ring', 3)!;
     expect(cut.links.length).toBe(3);
     for (const node of nodeNames(3)) expect(reachableSenders(node, nodeNames(3), cut).length).toBe(2);
@@ -124,19 +124,22 @@ test.each<[PartitionShape, (count: number) => number]>([
   ['random-halves', (count) => Math.floor(count / 2)],
   ['majority-minority', minorityOf],
   ['minority-third', (count) => Math.floor((count - 1) / 3)],
-])('the shape %s isolates a side of the expected size, and no link crosses the cut', (shape, size) => {
-  fc.assert(
-    fc.property(seeds, fc.integer({ min: 4, max: 11 }), (seed, count) => {
-      const nodes = nodeNames(count);
-      const cut = drawTestGrudge(shape, count, { seed })!;
-      expect(cut.isolated.length).toBe(size(count));
-      for (const node of nodes) {
-        const side = nodes.filter((other) => cut.isolated.includes(other) === cut.isolated.includes(node));
-        expect(reachableSenders(node, nodes, cut)).toEqual(side);
-      }
-    }),
-  );
-});
+])(
+  'the partition shape %s isolates a side of the expected size, and no link crosses the cut',
+  (shape, size) => {
+    fc.assert(
+      fc.property(seeds, fc.integer({ min: 4, max: 11 }), (seed, count) => {
+        const nodes = nodeNames(count);
+        const cut = drawTestGrudge(shape, count, { seed })!;
+        expect(cut.isolated.length).toBe(size(count));
+        for (const node of nodes) {
+          const side = nodes.filter((other) => cut.isolated.includes(other) === cut.isolated.includes(node));
+          expect(reachableSenders(node, nodes, cut)).toEqual(side);
+        }
+      }),
+    );
+  },
+);
 
 test('the sizes of a majority and its minority add up to all nodes', () => {
   for (let count = 3; count < 20; count++) {

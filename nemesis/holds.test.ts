@@ -30,7 +30,7 @@ const link = (text: string): Link => {
 const links = (text: string): Link[] => text.split(' ').map(link);
 
 test(
-  'a link is healed when the last lane that cuts it ends its fault',
+  'a link is healed when the last of the overlapping faults that cut it ends',
   withFixture(async ({ host, holds }) => {
     const first = await holds.cut(links('n1→n2 n2→n1'), 'stall');
     const second = await holds.cut(links('n1→n2 n1→n3'), 'stall');
@@ -48,7 +48,7 @@ test(
 );
 
 test(
-  "a link that two lanes cut has the first lane's mode and then the second's, without being healed in between",
+  "a link that two overlapping faults cut has the first one's mode and then the second's, without healing in between",
   withFixture(async ({ host, holds }) => {
     const first = await holds.cut(links('n1→n2'), 'stall');
     const second = await holds.cut(links('n1→n2'), 'reset');
@@ -62,7 +62,7 @@ test(
 );
 
 test(
-  'overlapping delays add up, and are removed independently',
+  'overlapping network delays add up, and are removed independently',
   withFixture(async ({ host, holds }) => {
     const first = await holds.shape(links('n1→n2 n1→n3'), { delay: 10, jitter: 0 });
     const second = await holds.shape(links('n1→n2'), { delay: 5, jitter: 3 });
@@ -99,7 +99,7 @@ test.each<{ name: string; steps: string; states: string }>([
 );
 
 test(
-  'host calls of simultaneous lanes do not interleave',
+  'simultaneous faults do not interleave their calls to the host that runs the nodes',
   withFixture(async ({ host, holds }) => {
     const [pause, crash] = await Promise.all([
       holds.keep(['n1', 'n2'], 'paused'),
@@ -131,7 +131,7 @@ test(
 );
 
 test(
-  'a change that could not be undone is remembered and undone at the end',
+  "a fault's change that could not be undone is remembered, and undone at the end of the run",
   withFixture(async ({ host, holds }) => {
     const crash = await holds.keep(['n1'], 'down');
     const cut = await holds.cut(links('n2→n3'), 'stall');
@@ -146,7 +146,7 @@ test(
 );
 
 test(
-  'the final heal retries, and then reports what remains',
+  'healing at the end of a run retries on failure, and then reports the faults that remain',
   withFixture(async ({ host, holds }) => {
     await holds.keep(['n1'], 'paused');
     await holds.cut(links('n2→n3'), 'stall');
@@ -170,7 +170,7 @@ test(
 );
 
 test(
-  'a node can be killed at a moment during its restart, even while it is paused',
+  'a node can be killed by a fault trigger during its restart, even while it is paused',
   withFixture(async ({ host, holds }) => {
     await holds.keep(['n1'], 'paused');
     const first = await holds.keep(['n1'], 'down');

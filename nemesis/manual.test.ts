@@ -26,7 +26,7 @@ async function runWithManualFaults(
   return happened;
 }
 
-test('a manual fault is recorded, observed and healed like any other, in its own lane', async () => {
+test('a manual fault is recorded, observed and healed like any other, as its own nemesis entry', async () => {
   const scene = new NemesisFixture(4000, 3);
   const happened = await runWithManualFaults(scene, [
     [1000, (hand) => expect(hand.start(pauseNodeEntry('n2', alwaysTiming))).toBe(true)],

@@ -93,7 +93,7 @@ const degradationEntry: fc.Arbitrary<NemesisEntry> = fc.oneof(
 );
 const entries = fc.array(fc.oneof(entry, degradationEntry), { maxLength: 5 });
 
-test('any set of lanes takes effect, composes correctly and ends healed', async () => {
+test('any combination of nemesis entries takes effect, composes correctly and ends with all faults healed', async () => {
   await fc.assert(
     fc.asyncProperty(entries, fc.integer(), async (entries, seed) => {
       const scene = new NemesisFixture(3000);
@@ -114,7 +114,7 @@ test('any set of lanes takes effect, composes correctly and ends healed', async 
   );
 });
 
-test('after an abort at any time, everything is healed promptly', async () => {
+test('after a run is aborted at any time, all faults are healed promptly', async () => {
   await fc.assert(
     fc.asyncProperty(entries, fc.integer(), fc.integer({ min: 0, max: 3000 }), async (entries, seed, at) => {
       const scene = new NemesisFixture(3000);
@@ -129,7 +129,7 @@ test('after an abort at any time, everything is healed promptly', async () => {
   );
 });
 
-test('with intermittent host failures, each is recorded and everything ends healed', async () => {
+test('if the host intermittently fails to apply or heal faults, each failure is recorded and all faults end healed', async () => {
   const change = fc.constantFrom(
     'cut',
     'shape',
@@ -175,7 +175,7 @@ test('with intermittent host failures, each is recorded and everything ends heal
   );
 });
 
-test('a recorded schedule replays with the same nodes, links and times, also from its file', async () => {
+test('a recorded fault schedule replays with the same nodes, links and times, also from its file', async () => {
   await fc.assert(
     fc.asyncProperty(entries, fc.integer(), async (entries, seed) => {
       const happened = await new NemesisFixture(3000).run(entries, seed);

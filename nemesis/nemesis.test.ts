@@ -94,7 +94,7 @@ test('a crash with a duration of zero restarts the node at once', async () => {
   scene.expectHealed();
 });
 
-test('many lanes do not leak listeners', async () => {
+test('a nemesis with many entries does not leak event listeners', async () => {
   const warnings: string[] = [];
   const hear = (warning: Error): void => void warnings.push(warning.message);
   process.on('warning', hear);
@@ -120,7 +120,7 @@ describe('a fault that waits for a mark', () => {
     timing: { kind: 'mark', mark: 'voted', every: fixedSpan(1000), for: fixedSpan(200) },
   };
 
-  test('a fault on a mark hits the node that reached it, and then ignores the mark for a while', async () => {
+  test('a fault triggered by a coverage mark hits the node that reached the mark, and then ignores the mark for a while', async () => {
     const scene = new NemesisFixture(6000);
     for (const [at, node] of [
       [500, 'n4'],
@@ -135,7 +135,7 @@ describe('a fault that waits for a mark', () => {
     scene.expectHealed();
   });
 
-  test('a fault on a mark is skipped with a reason if no node reaches the mark', async () => {
+  test('a fault triggered by a coverage mark is skipped with a reason if no node reaches the mark', async () => {
     const scene = new NemesisFixture(3000);
     await scene.run([onMark]);
     expect(scene.recordsOf('ok', 'crash.start')[0]).toMatchObject({
@@ -164,7 +164,7 @@ test('a fault without a target is skipped, with the reason', async () => {
 });
 
 describe('a fault that did not take effect is detected', () => {
-  test('a partition is not observed if bytes cross a cut link', async () => {
+  test('a partition is reported as having no observed effect if bytes cross a cut link', async () => {
     const scene = new NemesisFixture(3000);
     scene.host.leaksCutLinks = true;
     await scene.run([partitionEntry(clockTiming(9999, 1000, 1000), { shape: 'link' })]);
@@ -173,7 +173,7 @@ describe('a fault that did not take effect is detected', () => {
     scene.expectHealed();
   });
 
-  test('a pause is not observed if the paused node answers', async () => {
+  test('a pause is reported as having no observed effect if the paused node answers', async () => {
     const scene = new NemesisFixture(3000);
     scene.host.answersWhilePaused = true;
     await scene.run([pauseNodeEntry('n1', clockTiming(9999, 1000, 1000))]);
@@ -184,7 +184,7 @@ describe('a fault that did not take effect is detected', () => {
     scene.expectHealed();
   });
 
-  test('a partition is not observed if the link counters cannot be read', async () => {
+  test('a partition is reported as having no observed effect if the link counters cannot be read', async () => {
     const scene = new NemesisFixture(3000);
     scene.host.failingChanges.set('counters ', 99);
     await scene.run([halvesPartition(clockTiming(9999, 1000, 1000))]);
@@ -207,7 +207,7 @@ describe('a host that fails', () => {
     scene.expectHealed();
   });
 
-  test('a failed heal is recorded and retried at the end', async () => {
+  test('a failure to heal a fault is recorded, and healing is retried at the end of the run', async () => {
     const scene = new NemesisFixture(3000);
     scene.host.failingChanges.set('restart n1', 2);
     await scene.run([crashEntry('n1', clockTiming(9999, 500, 1000))]);
@@ -248,7 +248,7 @@ describe('a host that fails', () => {
     expect(scene.clock.now()).toBeLessThan(200_000);
   });
 
-  test('the number of the first lane does not change which faults are drawn', async () => {
+  test('renumbering the nemesis entries does not change which random faults are generated', async () => {
     const effectsFrom = async (firstLane: number) => {
       const scene = new NemesisFixture(30_000);
       const entries = [halvesPartition(clockTiming(2000, 500))];
@@ -326,7 +326,7 @@ test.each([
     '[{"lane":0,"at":1,"until":2,"effect":{"fault":"crash","about":"","nodes":[]}}]',
     /^at 0\.effect\.nodes/,
   ],
-])('an invalid schedule (%s) is reported with its location', (_, text, problem) => {
+])('an invalid fault schedule (%s) is reported with its location', (_, text, problem) => {
   expect(parseSchedule(text)).toEqual({ problem: expect.stringMatching(problem) as string });
 });
 

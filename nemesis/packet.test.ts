@@ -25,7 +25,7 @@ test('a packet fault affects messages only while it is active', async () => {
   scene.expectHealed();
 });
 
-test('delays and losses of several lanes combine on the same links', async () => {
+test('packet delays and losses of several nemesis entries combine on the same links', async () => {
   const scene = new NemesisFixture(4000, 2);
   await scene.run([
     packetLossEntry({ loss: 0.5, reorder: 0, timing: clockTiming(9999, 2000, 1000) }),
@@ -43,7 +43,7 @@ test('delays and losses of several lanes combine on the same links', async () =>
   scene.expectHealed();
 });
 
-test('a packet fault is not observed if it affected no message', async () => {
+test('a packet fault is reported as having no observed effect if it affected no message', async () => {
   const scene = new NemesisFixture(3000);
   scene.host.ignoresFaults = true;
   await scene.run([packetLossEntry()]);
@@ -54,7 +54,7 @@ test('a packet fault is not observed if it affected no message', async () => {
   });
 });
 
-test('a packet fault is not observed if the host has no counters', async () => {
+test('a packet fault is reported as having no observed effect if the host has no counters', async () => {
   const scene = new NemesisFixture(3000);
   scene.host.failingChanges.set('counters', 9);
   await scene.run([packetLossEntry()]);

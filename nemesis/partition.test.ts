@@ -16,12 +16,15 @@ test.each<[string, (now: number) => LinkCounters, object]>([
     (now) => ({ offered: now, delivered: now }),
     { observed: false },
   ],
-])('a partition is classified by its link counters: %s', async (_name, counters, outcome) => {
-  const scene = new NemesisFixture(3000, 3);
-  scene.host.counters = async (links) => links.map(() => counters(scene.clock.now()));
-  await scene.run([partitionEntry(clockTiming(9999, 1000, 1000))]);
-  expect(scene.recordsOf('ok', 'partition.stop')[0]?.value).toEqual({
-    ...outcome,
-    evidence: expect.anything(),
-  });
-});
+])(
+  "a network partition's effect is determined from its links' traffic counters: %s",
+  async (_name, counters, outcome) => {
+    const scene = new NemesisFixture(3000, 3);
+    scene.host.counters = async (links) => links.map(() => counters(scene.clock.now()));
+    await scene.run([partitionEntry(clockTiming(9999, 1000, 1000))]);
+    expect(scene.recordsOf('ok', 'partition.stop')[0]?.value).toEqual({
+      ...outcome,
+      evidence: expect.anything(),
+    });
+  },
+);

@@ -10,7 +10,7 @@ function plan(timing: Exclude<Timing, { kind: 'mark' | 'moment' }>, time: number
   return [...timeSlots(timing, time, randomStream(seed, 0, 'times'))];
 }
 
-test('fixed intervals are measured from start to start, and a fault that would outlast the run is not started', () => {
+test('fixed fault intervals are measured from start to start, and a fault that would outlast the run is not started', () => {
   expect(
     plan({ kind: 'clock', every: fixedSpan(5000), for: fixedSpan(2000), after: undefined }, 16_000),
   ).toEqual([
@@ -29,7 +29,7 @@ test('the first fault is shortened to fit the run instead of being omitted', () 
   expect(plan({ kind: 'clock', every: fixedSpan(5000), for: fixedSpan(1), after: 8000 }, 8000)).toEqual([]);
 });
 
-test('the timing `always` covers the whole run', () => {
+test('the fault timing `always` covers the whole run', () => {
   expect(plan({ kind: 'always' }, 8000)).toEqual([{ at: 0, until: 8000 }]);
 });
 
@@ -47,7 +47,7 @@ test('a fault schedule with an interval of zero has a finite number of faults', 
   );
 });
 
-test('random intervals are seeded, within bounds, disjoint, and over by the end of the run', () => {
+test('random fault intervals are seeded, within bounds, disjoint, and over by the end of the run', () => {
   const span = fc
     .tuple(fc.integer({ min: 1, max: 3000 }), fc.integer({ min: 0, max: 3000 }))
     .map(([min, more]) => ({ min, max: min + more }));

@@ -4,7 +4,7 @@ import { clockTiming, crashEntry, pauseNodeEntry, NemesisFixture, shutdownEntry 
 const timing = clockTiming(9999, 1000, 1000);
 const stopValueOf = (scene: NemesisFixture) => scene.recordsOf('ok', 'shutdown.stop')[0]!.value;
 
-test('a node is shut down, stays down and is restarted', async () => {
+test('a shutdown fault stops a node, keeps it down and then restarts it', async () => {
   const scene = new NemesisFixture(3000, 3);
   await scene.run([shutdownEntry('n1', timing)]);
   expect(scene.host.log).toEqual(['1001 shutdown n1', '2002 restart n1']);

@@ -57,7 +57,7 @@ test('the target `leader` is the leader of the highest term, even if a paused no
   expect(await resolve('followers')).toEqual({ nodes: ['n1', 'n2', 'n4', 'n5'] });
 });
 
-test('a role target is a uniformly chosen node with that role in the latest term', async () => {
+test('a fault that targets a role hits a uniformly chosen node with that role in the latest term', async () => {
   const { host, resolve } = createFixture(6);
   const roles: Record<string, readonly [role: string, term: number]> = {
     n1: ['arbiter', 9],
@@ -94,7 +94,7 @@ test('of two leaders, the one with the later term is targeted', async () => {
   expect(await resolve('leader')).toEqual({ nodes: ['n3'] });
 });
 
-test('a leader target waits for an election, up to a timeout', async () => {
+test('a fault that targets the leader waits for an election, up to a timeout', async () => {
   const { clock, host, resolve } = createFixture();
   host.leader = undefined;
   expect(await resolve('leader')).toEqual({ skipped: 'no node leads' });
@@ -113,7 +113,7 @@ test('a named node and the node that triggered a fault are resolved as targets, 
   expect(await createFixture(2).resolve('minority')).toEqual({ skipped: 'no minority among 2 nodes' });
 });
 
-test('a role target finds a node that reports its role slowly, and names the nodes that never answer', async () => {
+test('a fault that targets a role finds a node that reports its role slowly, and names the nodes that never answer', async () => {
   const { clock, host, resolve } = createFixture(2);
   host.status = async (node, timeout = 0) => {
     const isAnswered = node === 'n1' && clock.now() + timeout >= 3000;

@@ -32,7 +32,7 @@ test.each<[string, Timing]>([
   scene.expectHealed();
 });
 
-test('a fault at a change of role hits the node that took the role, soon after the change', async () => {
+test('a fault triggered by a change of role hits the node that took the role, soon after the change', async () => {
   const scene = withElection();
   await scene.run([pauseEntry(timingAt({ when: 'after', operation: 'role-change', to: 'leader' }))]);
   const [start] = scene.recordsOf('ok', 'pause.start');
@@ -45,13 +45,13 @@ test('a fault at a change of role hits the node that took the role, soon after t
 test.each([
   ['the term stays', timingAt({ when: 'after', operation: 'term-change', node: 'n2' })],
   ['the role changes after `until`', timingAt({ when: 'after', operation: 'role-change' }, { until: 1500 })],
-])('a fault at a change of status is skipped if %s', async (_, timing) => {
+])('a fault triggered by a change of node status is skipped if %s', async (_, timing) => {
   const scene = withElection();
   expect(await scene.run([pauseEntry(timing)])).toEqual([]);
   expect(memberNamed(scene.recordsOf('ok', 'pause.start')[0]!.value, 'skipped')).toMatch(/never came$/);
 });
 
-test("a fault that is triggered by an action hits that action's node before the action has ended", async () => {
+test("a fault that is triggered by an administrative action hits that action's node before the action has ended", async () => {
   const scene = new NemesisFixture(5000, 3);
   const act = (): Promise<null> => scene.clock.sleepUntil(1500, scene.abort.signal).then(() => null);
   Object.assign(scene.host, { act });

@@ -8,7 +8,7 @@ import { isProgram } from './program.ts';
 const BASE_SYSTEMS: { readonly [system: string]: readonly string[] } = { 'txn-kv': ['raft-kv'] };
 
 describe.each(Object.keys(systems))('%s', (name) => {
-  test('every mark that the system declares appears in its code, and the reverse', async () => {
+  test('every coverage mark that a built-in system declares appears in its code, and the reverse', async () => {
     const { system } = await systems[name]!();
     const { marks } = system;
     if (marks === undefined) return;

@@ -12,7 +12,7 @@ function random(): Random {
 }
 
 describe('draw', () => {
-  test('the draw workload generates both functions on all keys, without arguments', () => {
+  test('the random-token workload `draw` generates reads and draws on all keys, without arguments', () => {
     const generator = draw.generator({ keys: 3, ops: draw.functions }, random());
     const made = Array.from({ length: 300 }, () => generator.next(0));
     expect(new Set(made.map(({ f, key }) => `${f} ${key}`))).toEqual(
@@ -22,12 +22,12 @@ describe('draw', () => {
     expect(generator.final()).toEqual(['k1', 'k2', 'k3'].map((key) => ({ f: 'read', key })));
   });
 
-  test('a read of the draw workload is sent to the client as a get', () => {
+  test('a read of the random-token workload `draw` is sent to the client as a get', () => {
     expect(draw.toClient({ f: 'read', key: 'k1' })).toEqual({ f: 'get', key: 'k1' });
     expect(draw.toClient({ f: 'draw', key: 'k1' })).toEqual({ f: 'draw', key: 'k1' });
   });
 
-  test('draws and reads return the token, or null if the key is missing', () => {
+  test('in the random-token workload `draw`, draws and reads return the token, or null if the key is missing', () => {
     const token = { type: 'ok', value: 'a', node: 'n2' } as const;
     expect(draw.fromClient({ f: 'draw', key: 'k1' }, token)).toEqual(token);
     expect(draw.fromClient({ f: 'read', key: 'k1' }, token)).toEqual(token);
@@ -38,7 +38,7 @@ describe('draw', () => {
 });
 
 describe('tick', () => {
-  test('the tick workload requests the time, and once more as its final read', () => {
+  test('the clock workload `tick` asks the system for its time, and asks once more as its final read', () => {
     const generator = tick.generator({ keys: 1, ops: tick.functions }, random());
     expect([generator.next(0), generator.next(1), ...generator.final()]).toEqual(
       Array.from({ length: 3 }, () => ({ f: 'tick' })),
@@ -47,7 +47,7 @@ describe('tick', () => {
     expect(tick.fromClient({ f: 'tick' }, { type: 'ok', value: 17 })).toEqual({ type: 'ok', value: 17 });
   });
 
-  test('the workload rejects unknown functions and all-zero weights', () => {
+  test('the `tick` workload rejects unknown functions and all-zero weights', () => {
     const make = (ops: { [f: string]: number }) => () => tick.generator({ keys: 1, ops }, random());
     expect(make({ fly: 1 })).toThrow('no function fly');
     expect(make({ tick: 0 })).toThrow('no function has a weight');

@@ -27,7 +27,7 @@ describe('generated jobs', () => {
     );
   });
 
-  test('generated jobs are valid and cover every kind', () => {
+  test('generated MapReduce jobs are valid and cover every kind', () => {
     const runs = drawInvocations(generatorOf(3, 100, { run: 1 }), 200);
     const kinds = new Set<Json>();
     for (const { value } of runs) {
@@ -37,7 +37,7 @@ describe('generated jobs', () => {
     expect([...kinds].sort()).toEqual(['grep', 'inverted-index', 'word-count']);
   });
 
-  test('a key always names the same job, some jobs are resubmitted, and there are no more jobs than keys', () => {
+  test('in the MapReduce workload, a key always names the same job, some jobs are resubmitted, and there are no more jobs than keys', () => {
     const runs = drawInvocations(generatorOf(4, 30, { run: 1, 'run-module': 1 }), 200);
     const jobs = new Map<string, string>();
     for (const { f, key, value } of runs) {
@@ -48,7 +48,7 @@ describe('generated jobs', () => {
     expect([...jobs.keys()]).toEqual(Array.from({ length: 30 }, (_, at) => `k${at + 1}`));
   });
 
-  test('the workload reads only the outputs of submitted jobs', () => {
+  test('the MapReduce workload reads only the outputs of submitted jobs', () => {
     const asked = new Set<string>();
     for (const { f, key } of drawInvocations(generatorOf(5, 30, { run: 1, output: 1 }), 200)) {
       if (f === 'run') asked.add(key!);
@@ -56,7 +56,7 @@ describe('generated jobs', () => {
     }
   });
 
-  test('the workload rejects unknown functions and all-zero weights', () => {
+  test('the MapReduce workload rejects unknown functions and all-zero weights', () => {
     expect(() => generatorOf(1, 1, { cas: 1 })).toThrow('no function cas');
     expect(() => generatorOf(1, 1, { run: 0 })).toThrow('no function has a weight');
   });
@@ -74,7 +74,7 @@ describe('the final reads', () => {
     );
   });
 
-  test('the final reads include the jobs that a plan lists', () => {
+  test('the final reads include the MapReduce jobs that a plan lists', () => {
     const generator = generatorOf(7, 10, DEFAULT_WEIGHTS);
     const value = { kind: 'word-count', reducers: 1, seed: 1, size: 10, splits: 1 };
     generator.listed?.({ f: 'run', key: 'k7', value });
@@ -86,7 +86,7 @@ describe('the final reads', () => {
   });
 });
 
-test('a run-module operation is sent to the client as a run operation', () => {
+test('the MapReduce workload sends a `run-module` operation to the client as a `run` operation', () => {
   const invocation = { f: 'run-module', key: 'k1', value: { kind: 'module' } };
   expect(mapreduceJob.toClient(invocation)).toEqual({ ...invocation, f: 'run' });
 });

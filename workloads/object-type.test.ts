@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import { workloads } from './index.ts';
 import { objectTypeOf, objectTypeResolver } from './object-type.ts';
 
-test("the object type is derived from the model or the checks, not from the workload's name", () => {
+test("a workload's data type is derived from the model or the checks, not from the workload's name", () => {
   const names = ['kv', 'register', 'set', 'counter', 'queue', 'lock', 'bank'];
   const types = names.map((name) => objectTypeOf({ ...workloads[name]!, name: './mine.js' }));
   expect(types).toEqual(['kv', 'kv', 'set', 'counter', 'queue', 'lock', 'bank']);

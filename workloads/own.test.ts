@@ -66,7 +66,7 @@ describe.each(Object.keys(models).filter((name) => name !== 'multi-register'))('
   const own: OwnWorkload = { model, functions: defaultFunctions(model) };
   const workload = ownWorkload(own);
 
-  test('each generated operation is legal for the model if all earlier outcomes are unknown', () => {
+  test('each operation that a custom workload generates is legal for the model if all earlier outcomes are unknown', () => {
     const generator = workload.generator({ keys: 2, ops: workload.functions }, createRandom(1));
     const { init, step } = workload.model!;
     const states = new Map<string | undefined, unknown>();

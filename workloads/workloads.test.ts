@@ -69,7 +69,7 @@ function writtenValues({ f, value }: Invocation): Json[] {
 }
 
 describe.each([kv, register])('$name', (workload) => {
-  test('the same seed and the same answers give the same operations; another seed gives others', () => {
+  test('a workload generates the same operations for the same seed and responses, and different ones for another seed', () => {
     fc.assert(
       fc.property(fc.integer(), fc.integer({ min: 1, max: 12 }), (seed, keys) => {
         const options = { keys, ops: equalWeights(workload) };
@@ -82,7 +82,7 @@ describe.each([kv, register])('$name', (workload) => {
     );
   });
 
-  test('weights are respected, including fractions, and operations without one are never invoked', () => {
+  test('a workload respects operation weights, including fractions, and never invokes an operation without a weight', () => {
     const functions = Object.keys(workload.functions);
     for (const [index, absent] of functions.entries()) {
       const ops = Object.fromEntries(functions.map((f, i) => [f, f === absent ? 0 : (i + 1) / 4]));
@@ -132,12 +132,12 @@ describe.each([kv, register])('$name', (workload) => {
     expect(done.some(({ completion }) => completion.error === MISMATCH)).toBe(true);
   });
 
-  test('the generator works without being notified of completions', () => {
+  test("a workload's generator works without being notified of completions", () => {
     const generator = workload.generator({ keys: 2, ops: { cas: 1 } }, randomOf(5));
     for (let i = 0; i < 100; i++) expect(generator.next(0).f).toBe('cas');
   });
 
-  test('there is one final read per key', () => {
+  test('a key-value workload has one final read per key', () => {
     const generator = workload.generator({ keys: 3, ops: workload.functions }, randomOf(6));
     const read = Object.keys(workload.functions)[0];
     expect(generator.final()).toEqual(['k1', 'k2', 'k3'].map((key) => ({ f: read, key })));
@@ -149,13 +149,13 @@ describe.each([kv, register])('$name', (workload) => {
     for (let i = 0; i < 500; i++) expect(known).toContain(workload.toClient(generator.next(0)).f);
   });
 
-  test('the workload rejects unknown functions and all-zero weights', () => {
+  test('a key-value workload rejects unknown functions and all-zero weights', () => {
     const make = (ops: { [f: string]: number }) => () => workload.generator({ keys: 1, ops }, randomOf(0));
     expect(make({ fly: 1 })).toThrow('no function fly');
     expect(make({ cas: 0 })).toThrow('no function has a weight');
   });
 
-  test('a correct store agrees with its model at every step', () => {
+  test("a correct store agrees with the workload's model at every step", () => {
     const { model } = workload;
     if (model === undefined) throw new Error('a key-value workload has a model');
     fc.assert(

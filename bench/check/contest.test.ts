@@ -41,14 +41,14 @@ describe('a benchmarked program', () => {
     },
   );
 
-  test('a program that exceeds the memory limit is stopped', { tags: ['deep'] }, async () => {
+  test('a benchmarked program that exceeds the memory limit is stopped', { tags: ['deep'] }, async () => {
     const grow = 'const all = []; setInterval(() => all.push(Buffer.alloc(2e7, 1)), 5)';
     const performed = await runContestant(commandPrinting([LOADED_EVENT], grow), { seconds: 60, bytes: 3e8 });
     expect(performed.end).toEqual({ kind: 'memory', bytes: 3e8 });
     expect(performed.peakBytes).toBeGreaterThan(3e8);
   });
 
-  test('a program without a verdict counts as unfinished, with the reason', async () => {
+  test('a benchmarked program without a verdict counts as unfinished, with the reason', async () => {
     const unknown = { ...CHECKED_EVENT, verdict: 'unknown' };
     const ends = [unknown, { ...unknown, reason: 'no memory' }].map(async (round) => {
       return (await runContestant(commandPrinting([LOADED_EVENT, round]), LIMITS)).end;
@@ -59,7 +59,7 @@ describe('a benchmarked program', () => {
     ]);
   });
 
-  test('a program that exits with an error counts as failed, with the error line', async () => {
+  test('a benchmarked program that exits with an error counts as failed, with the error line', async () => {
     const { end } = await runContestant(
       commandPrinting([LOADED_EVENT], 'throw new TypeError("no such thing")'),
       LIMITS,
@@ -67,7 +67,7 @@ describe('a benchmarked program', () => {
     expect(end).toEqual({ kind: 'failed', message: 'ended with 1: TypeError: no such thing' });
   });
 
-  test('a program that does not exist counts as failed', async () => {
+  test('a benchmarked program that does not exist counts as failed', async () => {
     expect((await runContestant(['/no/such/program'], LIMITS)).end.kind).toBe('failed');
   });
 });

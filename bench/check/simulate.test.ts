@@ -57,7 +57,7 @@ const formatHistory = (history: readonly Op[]): string => history.map((op) => JS
 const seeds = (count: number): readonly number[] => Array.from({ length: count }, (_, seed) => seed);
 
 describe.each(Object.entries(TRAFFIC))('%s', (_, traffic) => {
-  test('the order in which operations took effect is a linearization', () => {
+  test('in a generated history, the order in which operations took effect is a linearization', () => {
     for (const seed of seeds(20)) {
       const applied: number[] = [];
       const history = [...simulate({ ...traffic, seed, operations: 400 }, (index) => applied.push(index))];
@@ -80,7 +80,7 @@ describe.each(Object.entries(TRAFFIC))('%s', (_, traffic) => {
     }
   });
 
-  test('the same seed gives the same history, another seed another one', () => {
+  test('the history generator gives the same history for the same seed, and a different one for another seed', () => {
     const run = (seed: number): readonly Op[] => [...simulate({ ...traffic, seed, operations: 200 })];
     expect(run(1)).toEqual(run(1));
     expect(run(1)).not.toEqual(run(2));

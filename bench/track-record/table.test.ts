@@ -4,12 +4,12 @@ import { timesCell, withRow } from './table.ts';
 const TIMES = '| row | time | control |\n| - | - | - |\n| `a` | 9 s | none |\n';
 const PAGE = `## One\n\n${TIMES}\n| row | no holds |\n| - | - |\n\n## Two\n\n${TIMES}`;
 
-test('a new measurement replaces only the measured cells of its row, and only in its section', () => {
+test('a new measurement replaces only the measured cells of its row in the bug-finding results table, and only in its section', () => {
   const page = withRow(PAGE, 'One', { name: 'a', cells: { time: '5 s' }, hasPassed: true });
   expect(page).toBe(PAGE.replace('9 s', '5 s'));
 });
 
-test('a new row is appended to each table that has one of its columns', () => {
+test('a new bug-finding measurement is appended as a row to each results table that has one of its columns', () => {
   const page = withRow(PAGE, 'One', {
     name: 'b',
     cells: { time: '5 s', 'no holds': '7 s' },

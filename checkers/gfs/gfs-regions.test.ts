@@ -318,7 +318,7 @@ describe('gfs-regions', () => {
     expect(result.summary).toMatch(summary);
   });
 
-  test('a history of a linearizable register is valid', () => {
+  test('the gfs-regions check accepts the history of a linearizable register', () => {
     fc.assert(
       fc.property(histories, (history) => {
         const { verdict, summary } = judge(gfsRegions(), history);
@@ -327,7 +327,7 @@ describe('gfs-regions', () => {
     );
   });
 
-  test('the verdict is invalid exactly when the definition is violated, for any read results', () => {
+  test('the gfs-regions check gives invalid exactly when its formal definition is violated, for any read results', () => {
     const verdicts = { valid: 0, invalid: 0, unknown: 0 };
     fc.assert(
       fc.property(
@@ -351,7 +351,7 @@ describe('gfs-regions', () => {
     expect(verdicts.invalid).toBeGreaterThan(100);
   });
 
-  test('the result includes the counts that the verdict is based on', () => {
+  test('the result of the gfs-regions check includes the counts that the verdict is based on', () => {
     const { details } = judge(
       gfsRegions(),
       ops(`0 0 invoke write x "1"

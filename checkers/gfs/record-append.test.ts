@@ -207,7 +207,7 @@ describe('record-append', () => {
     expect(result.summary).toMatch(summary);
   });
 
-  test('an at-least-once file without stale reads is valid', () => {
+  test('the record-append check accepts a file with at-least-once appends and no stale reads', () => {
     fc.assert(
       fc.property(histories, (history) => {
         const { verdict, summary } = judge(recordAppend(), history);
@@ -216,7 +216,7 @@ describe('record-append', () => {
     );
   });
 
-  test('the verdict is invalid exactly when the definition is violated', () => {
+  test('the record-append check gives invalid exactly when its formal definition is violated', () => {
     const verdicts = { valid: 0, invalid: 0, unknown: 0 };
     fc.assert(
       fc.property(
@@ -242,7 +242,7 @@ describe('record-append', () => {
     expect(verdicts.invalid).toBeGreaterThan(100);
   });
 
-  test('the result counts the duplicate records in the last read', () => {
+  test('the record-append check counts the duplicate records in the last read', () => {
     const { details } = judge(
       recordAppend(),
       ops(`0 0 invoke append "1"

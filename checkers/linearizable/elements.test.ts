@@ -15,7 +15,7 @@ async function check(history: readonly Op[]): Promise<{ summary: string } & Line
   return { summary, ...(details as unknown as LinearizableDetails) };
 }
 
-test('200 concurrent operations on 100 elements are decided element by element', async () => {
+test('the linearizability check of a set decides 200 concurrent operations on 100 elements, one element at a time', async () => {
   const all = (line: (element: number) => string): string[] => Array.from({ length: 100 }, (_, i) => line(i));
   const lines = [
     ...all((i) => `0 ${i} invoke add ${i}\n0 ${100 + i} invoke remove ${i}`),

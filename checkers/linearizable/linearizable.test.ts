@@ -24,7 +24,7 @@ async function check(
   return { verdict, summary, details: JSON.parse(JSON.stringify(details)) as LinearizableDetails };
 }
 
-test('an invalid result has no counterexample unless an explanation is requested', async () => {
+test('an invalid linearizability result has no counterexample unless an explanation is requested', async () => {
   const { verdict, summary, details } = await judge(
     new Linearizable(kv() as Model, { explain: false }),
     ops(STALE_READ),
@@ -34,7 +34,7 @@ test('an invalid result has no counterexample unless an explanation is requested
   expect((details as unknown as LinearizableDetails).keys[0]).not.toHaveProperty('counterexample');
 });
 
-test('a valid result lists every key with its witness', async () => {
+test('a valid linearizability result lists every key with a legal order of its operations', async () => {
   const { verdict, summary, details } = await check(`
     0 0 invoke put x "a"
     1 1 invoke get x
@@ -52,7 +52,7 @@ test('a valid result lists every key with its witness', async () => {
   ]);
 });
 
-test('an invalid result has the key and a minimal counterexample with op indices', async () => {
+test('an invalid linearizability result has the key and a minimal counterexample with op indices', async () => {
   const { verdict, summary, details } = await check(STALE_READ);
   expect(verdict).toBe('invalid');
   expect(summary).toBe('not linearizable on key "x": no valid order allows get x → "a" (op 5)');
@@ -116,14 +116,14 @@ test('an invalid result has the key and a minimal counterexample with op indices
 });
 
 describe('an unknown verdict', () => {
-  test('a history without operations gives unknown', async () => {
+  test('the linearizability check gives unknown for a history without operations', async () => {
     expect(await check('0 nemesis-0 invoke pause.start')).toMatchObject({
       verdict: 'unknown',
       summary: 'no operation to check',
     });
   });
 
-  test('a malformed history gives unknown, even if more ops follow', async () => {
+  test('the linearizability check gives unknown for a malformed history, even if more ops follow', async () => {
     const { verdict, summary } = await check(`
       0 0 ok     get x "a"
       1 1 invoke get x
@@ -134,7 +134,7 @@ describe('an unknown verdict', () => {
     );
   });
 
-  test('a function that the model does not have gives unknown', async () => {
+  test('the linearizability check gives unknown for a function that the model does not have', async () => {
     const { verdict, summary } = await check(`
       0 0 invoke increment x
       1 0 ok     increment x`);
@@ -144,7 +144,7 @@ describe('an unknown verdict', () => {
     );
   });
 
-  test('an expired time limit gives unknown', async () => {
+  test('the linearizability check gives unknown when its time limit expires', async () => {
     const result = await judge(new Linearizable(kv() as Model, { timeout: -1 }), ops(STALE_READ));
     expect(result).toMatchObject({
       verdict: 'unknown',

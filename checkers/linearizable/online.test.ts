@@ -40,7 +40,7 @@ test('a stale read is reported while the history grows, with its key and its inv
   });
 });
 
-test('reading a pending write is not a violation', () => {
+test('the online check does not report a read of a pending write as a violation', () => {
   const write: Op = { index: 0, time: 0, process: 2, type: 'invoke', f: 'put', key: 'k0', value: 'x' };
   const others = alternatingHistory(40, (round) => (round === 38 ? 'x' : String(round)));
   const ops = [write, ...others.map((op) => ({ ...op, index: op.index + 1 }))];

@@ -96,7 +96,7 @@ describe('pairing', () => {
     expect(transcript(history)).toEqual(expected),
   );
 
-  test('a paired operation keeps the times and the node of its ops', () => {
+  test('an operation built from an invocation and its completion keeps their times and their node', () => {
     const history = ops(`1 0 invoke put x 1
                          3 0 ok     put x @n2
                          4 0 invoke put x 2`);
@@ -163,7 +163,7 @@ describe('a malformed history is rejected, naming the op', () => {
       1,
       'its time is before 5000000',
     ],
-  ])('a history is rejected for %s', (_, text, index, problem) => {
+  ])('pairing invocations with completions rejects a history with %s', (_, text, index, problem) => {
     const thrown = expect(() => pairOperations(ops(text)));
     thrown.toThrow(MalformedHistoryError);
     thrown.toThrow(`op ${index} (line ${index + 1} of the history): ${problem}`);

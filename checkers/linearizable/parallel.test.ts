@@ -32,7 +32,7 @@ function historyOf(keys: { readonly [label: string]: readonly Operation[] }): Re
   return recording;
 }
 
-test('keys that the first attempt leaves undecided are checked in worker threads, with complete results', async () => {
+test('keys whose linearizability a first attempt leaves undecided are checked in worker threads, with complete results', async () => {
   const keys = historyOf({
     a: operationsOnOneKey(10, false),
     b: operationsOnOneKey(1000, true),
@@ -72,7 +72,7 @@ test('a worker thread of the linearizability check does not receive the options 
   expect(verdict).toBe('valid');
 });
 
-test('a key whose worker thread crashes is unknown, with the reason', async () => {
+test('the linearizability check gives unknown for a key whose worker thread crashes, with the reason', async () => {
   const broken = historyOf({ x: [{ ...operationsOnOneKey(1, false)[0]!, input: { f: 'no' } }] });
   const { verdict, partitions } = await checkInParallel(broken, {
     firstTry: -1,
@@ -82,7 +82,7 @@ test('a key whose worker thread crashes is unknown, with the reason', async () =
   expect(partitions[0]!.reason).toMatchObject({ kind: 'internal' });
 });
 
-test('a worker thread that does not answer by the deadline is abandoned', async () => {
+test('the linearizability check abandons a worker thread that does not answer by the deadline', async () => {
   const { verdict, partitions } = await checkInParallel(historyOf({ a: operationsOnOneKey(10, false) }), {
     timeout: 60_000,
     deadline: performance.now(),

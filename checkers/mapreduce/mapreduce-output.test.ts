@@ -140,7 +140,7 @@ describe('one change to a valid history is reported as a violation', () => {
       'output: has an output, though the job fails: boom',
     ],
     ['gone', { output: null }, 'is missing after it completed'],
-  ])('a wrong job result is invalid: %s', (_, change, summary) => {
+  ])('a wrong MapReduce job result is invalid: %s', (_, change, summary) => {
     const { verdict, summary: found } = verdictOf(validHistory(change));
     expect({ verdict, found }).toEqual({
       verdict: 'invalid',
@@ -148,7 +148,7 @@ describe('one change to a valid history is reported as a violation', () => {
     });
   });
 
-  test('a wrong intermediate read is invalid, although later reads are correct', () => {
+  test("a wrong read of a MapReduce job's output is invalid, although later reads are correct", () => {
     const wrong = result([PART_0, changedPart(PART_1, { text: 'b\t2\n' })]);
     const [run, answered, ...rest] = validHistory();
     const look = history([2, 'invoke', 'output'], [2, 'ok', 'output', wrong]);
@@ -206,7 +206,7 @@ describe('allowed histories', () => {
 });
 
 describe('impossible histories', () => {
-  test('an output that was read before its job was submitted is invalid', () => {
+  test('a MapReduce output that was read before its job was submitted is invalid', () => {
     const ops = history(
       [1, 'invoke', 'output'],
       [1, 'ok', 'output', result()],
@@ -219,7 +219,7 @@ describe('impossible histories', () => {
     });
   });
 
-  test('an output of a rejected job is invalid', () => {
+  test('a MapReduce history is invalid if a rejected job has an output', () => {
     const ops = history(
       [0, 'invoke', 'run', SPEC],
       [0, 'fail', 'run', SPEC],
@@ -261,7 +261,7 @@ describe('inconclusive histories', () => {
     });
   });
 
-  test('a history in which two jobs have the same ID gives unknown', () => {
+  test('a MapReduce history in which two jobs have the same ID gives unknown', () => {
     const ops = validHistory();
     const other = history([3, 'invoke', 'run', { kind: 'grep' }], [3, 'fail', 'run', { kind: 'grep' }]);
     const both = [...other, ...ops].map((op, index) => ({ ...op, index, time: index }));

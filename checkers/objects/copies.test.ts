@@ -60,7 +60,7 @@ describe('a replicated counter', () => {
     },
   );
 
-  test('the final sum may include any subset of the additions with an unknown outcome', () => {
+  test("a replicated counter's final value may include any subset of the additions with an unknown outcome", () => {
     const additions = fc.array(fc.record({ delta: fc.integer({ min: -5, max: 5 }), isSure: fc.boolean() }), {
       maxLength: 8,
     });

@@ -143,13 +143,13 @@ describe('counter', () => {
     expect(result.summary).toMatch(summary);
   });
 
-  test('the counter starts at the given initial value', () => {
+  test('the counter check starts from the given initial value', () => {
     const history = ops(`0 0 invoke read
                          1 0 ok     read 7`);
     expect(judge(counterBounds({ initial: 7 }), history).verdict).toBe('valid');
   });
 
-  test('each read outside its bounds is listed with those bounds', () => {
+  test('the counter check lists each read outside its possible range, with that range', () => {
     const { details } = judge(counterBounds(), ops(`${DECREMENT_DURING_READ} 6`));
     expect((details as ObjectsDetails<CounterDetails>).objects[0]!.details).toEqual({
       adds: 2,
@@ -206,7 +206,7 @@ describe('properties of counter', () => {
     );
   });
 
-  test('brute force finds no valid order for a history that the check calls invalid', () => {
+  test('brute force finds no valid order for a history that the counter check calls invalid', () => {
     const answers = fc.option(fc.constantFrom(-16, -2, 1, 3, 16), { nil: undefined, freq: 2 });
     let invalid = 0;
     fc.assert(
@@ -220,7 +220,7 @@ describe('properties of counter', () => {
     expect(invalid).toBeGreaterThan(runs.numRuns / 10);
   });
 
-  test('the bounds of a read are the least and greatest values that any order allows', () => {
+  test("the counter check's bounds for a read are the least and greatest values that any order allows", () => {
     fc.assert(
       fc.property(histories(fc.constant(undefined)), fc.nat(), (history, pick) => {
         const reads = history.filter(({ f, type }) => f === 'read' && type === 'ok');

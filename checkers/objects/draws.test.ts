@@ -119,11 +119,14 @@ describe('draws', () => {
       /op 1 .*expected a token/,
     ],
     ['unknown: an unsupported function', '0 0 invoke write x 1', 'unknown', /op 0 .*expected read, draw/],
-  ])('the draws check gives %s', async (_, text, verdict, summary) => {
-    const result = await judge(new Draws(), ops(text));
-    expect(result, text).toMatchObject({ checker: 'draws', verdict });
-    expect(result.summary).toMatch(summary);
-  });
+  ])(
+    'the draws check (generated tokens are distinct, and reads see the latest) gives %s',
+    async (_, text, verdict, summary) => {
+      const result = await judge(new Draws(), ops(text));
+      expect(result, text).toMatchObject({ checker: 'draws', verdict });
+      expect(result.summary).toMatch(summary);
+    },
+  );
 
   const calls: fc.Arbitrary<PlannedCall[]> = fc.array(
     fc.record({
@@ -135,7 +138,7 @@ describe('draws', () => {
   );
   const schedules = fc.array(fc.nat(20), { maxLength: 40 });
 
-  test('the history of a correct system is valid', async () => {
+  test('the check of randomly drawn tokens accepts the history of a correct system', async () => {
     await fc.assert(
       fc.asyncProperty(calls, schedules, async (made, schedule) => {
         const history = simulateHistory(made, schedule);
@@ -146,7 +149,7 @@ describe('draws', () => {
     );
   });
 
-  test('the verdict is invalid exactly when brute force finds no valid order, for any read result', async () => {
+  test('the check of randomly drawn tokens gives invalid exactly when brute force finds no valid order, for any read result', async () => {
     const verdicts = { valid: 0, invalid: 0 };
     await fc.assert(
       fc.asyncProperty(

@@ -106,21 +106,25 @@ function bruteForce({ acknowledged, reads, faults }: ScenarioRun, limit: number)
 }
 
 describe.each(['set', 'set-full'] as const)('%s with durableAfter', (name) => {
-  test('the verdict equals that of a brute-force search', { tags: ['drawn'] }, async () => {
-    const verdicts = new Set<string>();
-    const property = fc.asyncProperty(scenario, async (drawn) => {
-      const facts = runScenario(drawn);
-      const checker = checkersByName[name].make({
-        model: undefined,
-        timeout: 60_000,
-        durableAfter: drawn.limit,
+  test(
+    'with durableAfter, the verdict on elements lost in crashes equals that of a brute-force search',
+    { tags: ['drawn'] },
+    async () => {
+      const verdicts = new Set<string>();
+      const property = fc.asyncProperty(scenario, async (drawn) => {
+        const facts = runScenario(drawn);
+        const checker = checkersByName[name].make({
+          model: undefined,
+          timeout: 60_000,
+          durableAfter: drawn.limit,
+        });
+        for (const op of facts.ops) checker.push(op);
+        const { verdict } = await checker.finish();
+        expect(verdict).toBe(bruteForce(facts, drawn.limit));
+        verdicts.add(verdict);
       });
-      for (const op of facts.ops) checker.push(op);
-      const { verdict } = await checker.finish();
-      expect(verdict).toBe(bruteForce(facts, drawn.limit));
-      verdicts.add(verdict);
-    });
-    await fc.assert(property, { numRuns: caseCount(10_000) });
-    expect([...verdicts].sort()).toEqual(['invalid', 'unknown', 'valid']);
-  });
+      await fc.assert(property, { numRuns: caseCount(10_000) });
+      expect([...verdicts].sort()).toEqual(['invalid', 'unknown', 'valid']);
+    },
+  );
 });

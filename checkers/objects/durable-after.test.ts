@@ -33,7 +33,7 @@ describe.each(['set', 'set-full'] as const)('%s', (name) => {
     [8500, 'shutdown', 'invalid'],
     [8500, 'partition', 'invalid'],
   ])(
-    'an element added at %d ms and lost after a %s at 10 s gets the verdict %s',
+    'with durableAfter, an element added at %d ms and lost after a %s at 10 s gets the verdict %s',
     async (added, fault, verdict) => {
       expect((await resultOf(historyOf(added, fault), 2000)).verdict).toBe(verdict);
     },
@@ -43,7 +43,7 @@ describe.each(['set', 'set-full'] as const)('%s', (name) => {
     [9000, 'valid'],
     [6000, 'invalid'],
   ])(
-    'if the node was paused from 5.5 s to %d ms, losing an element added at 5 s gets the verdict %s',
+    'with durableAfter and a node paused from 5.5 s to %d ms, losing an element added at 5 s gets the verdict %s',
     async (until, verdict) => {
       const pause = [5500, 5501, until - 1, until].map((ms, step) => ({
         process: 'nemesis-1',
@@ -108,7 +108,7 @@ describe.each(['set', 'set-full'] as const)('%s', (name) => {
     [{ targets: ['volume'], evidence: undone }, 'valid'],
     [{ targets: ['monitor', 'n1'] }, 'valid'],
   ])(
-    'a recently added element that n1 loses after the crash %j gets the verdict %s',
+    'with durableAfter, a recently added element that n1 loses after the crash %j gets the verdict %s',
     async (crash, verdict) => {
       expect((await resultOf(served('n1', historyOf(8500, 'power-loss', crash)), 2000)).verdict).toBe(
         verdict,
@@ -116,7 +116,7 @@ describe.each(['set', 'set-full'] as const)('%s', (name) => {
     },
   );
 
-  test('losing an element that was added again after the crash is invalid', async () => {
+  test('with durableAfter, losing an element that was added again after the crash is invalid', async () => {
     const again = { process: 1, f: 'add', value: 1 };
     const history = merged(
       historyOf(8500, 'crash'),
@@ -130,7 +130,7 @@ describe.each(['set', 'set-full'] as const)('%s', (name) => {
     expect((await resultOf(historyOf(8500, 'crash', { observed: false }), 2000)).verdict).toBe('invalid');
   });
 
-  test('permitted losses are reported, and none is permitted after a skipped fault or without durableAfter', async () => {
+  test('data losses that durableAfter permits are reported, and none is permitted after a skipped fault or without the option', async () => {
     expect((await resultOf(historyOf(8500, 'crash'), 2000)).summary).toContain(
       '1 lost within `durableAfter`',
     );

@@ -21,19 +21,19 @@ function check(...steps: string[]): string {
 const SENDS = ['send 7 [0,7]', 'send 8 [1,8]', 'send 9 [2,9]'];
 const assign = (from: number): string => `assign ["k1"] {"k1":${from}}`;
 
-test('a message is not reported as lost if no poll covered its offset', () => {
+test('the logs check does not report a message as lost if no poll covered its offset', () => {
   expect(check(...SENDS, assign(1), 'poll null {"k1":[[1,8],[2,9]]}', 'poll-all ["k1"] fail')).toMatch(
     /^valid/,
   );
 });
 
-test('a message is reported as lost if a poll that covered its offset returned only later ones', () => {
+test('the logs check reports a message as lost if a poll that covered its offset returned only later ones', () => {
   expect(check(...SENDS, assign(0), 'poll null {"k1":[[1,8],[2,9]]}')).toBe(
     'invalid: 1 lost: 7 of k1, acknowledged at offset 0 (op 1): no poll returned it, and op 9 skipped its offset',
   );
 });
 
-test('a final read counts messages as lost only for the keys that it read', () => {
+test('the logs check counts messages missing from a final read as lost only for the keys that it read', () => {
   const polled = [...SENDS, assign(0), 'poll null {"k1":[[0,7],[1,8]]}'];
   expect(check(...polled, 'poll-all ["k2"] {}')).toMatch(/^valid/);
   expect(check(...polled, 'poll-all ["k1"] {"k1":null}')).toMatch(
@@ -63,6 +63,6 @@ test('the logs check accepts offsets that are sparse or exceed the precision of 
   );
 });
 
-test('a poll with a malformed result gives unknown', () => {
+test('the logs check gives unknown for a poll with a malformed result', () => {
   expect(check('poll null {"k1":[7]}')).toMatch(/^unknown: op 1, poll: expected/);
 });

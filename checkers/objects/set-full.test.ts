@@ -181,7 +181,7 @@ describe('set-full', () => {
     },
   );
 
-  test('the details describe each stale and each lost element', () => {
+  test('the set-full check describes each stale and each lost element', () => {
     const { details } = checkHistory(
       ops(`0  0 invoke add 1
            1  0 ok     add
@@ -262,7 +262,7 @@ describe('properties of set-full', () => {
     );
   });
 
-  test('with distinct elements, the verdict is invalid exactly when brute force finds no valid order', () => {
+  test('with distinct elements, the set-full check gives invalid exactly when brute force finds no valid order', () => {
     const answers = fc.option(setContents, { nil: undefined, freq: 2 });
     let invalid = 0;
     fc.assert(
@@ -276,7 +276,7 @@ describe('properties of set-full', () => {
     expect(invalid).toBeGreaterThan(runs.numRuns / 10);
   });
 
-  test('with repeated elements, brute force finds no valid order for an invalid history', () => {
+  test('with repeated elements, brute force finds no valid order for a history that the set-full check calls invalid', () => {
     const answers = fc.option(setContents, { nil: undefined, freq: 2 });
     fc.assert(
       fc.property(histories(false, answers), (history) => {

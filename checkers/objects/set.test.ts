@@ -216,14 +216,14 @@ describe('set', () => {
     expect(detailsOf(details).refused).toEqual({ count: 1, first: [2] });
   });
 
-  test('times may be negative, because only their order matters', () => {
+  test('the set check accepts negative timestamps, because only their order matters', () => {
     const early = ops(`${ACKNOWLEDGED_ADD}
                        2 0 invoke read
                        3 0 ok     read [1]`).map((op) => ({ ...op, time: op.time - 1e9 }));
     expect(judge(set(), early).verdict).toBe('valid');
   });
 
-  test('elements are compared by content, and a number differs from its string', () => {
+  test('the set check compares elements by content, and a number differs from its string', () => {
     const history = ops(`0 0 invoke add {"a":1,"b":2}
                          1 0 ok     add
                          2 0 invoke add "1"
@@ -272,7 +272,7 @@ function addedBy(history: readonly Op[]): { acknowledged: Json[]; maybe: Json[] 
 }
 
 describe('properties of set', () => {
-  test('a final read with all acknowledged elements and some unknown ones is valid', () => {
+  test('the set check accepts a final read with all acknowledged elements and some whose add had an unknown outcome', () => {
     fc.assert(
       fc.property(validHistories, fc.nat(31), (history, mask) => {
         const { acknowledged, maybe } = addedBy(history);
@@ -283,7 +283,7 @@ describe('properties of set', () => {
     );
   });
 
-  test('a missing acknowledged element is invalid, and so is an unexpected one', () => {
+  test('the set check rejects a missing acknowledged element, and also an unexpected one', () => {
     fc.assert(
       fc.property(validHistories, fc.nat(), (history, pick) => {
         const { acknowledged } = addedBy(history);

@@ -69,13 +69,13 @@ describe('ticks', () => {
       'unknown',
       /op 1 .*expected a time/,
     ],
-  ])('the ticks check gives %s', (_, text, verdict, summary) => {
+  ])("the ticks check (a system's clock never runs backwards) gives %s", (_, text, verdict, summary) => {
     const result = judge(ticks(), ops(text));
     expect(result, text).toMatchObject({ checker: 'ticks', verdict });
     expect(result.summary).toMatch(summary);
   });
 
-  test('the verdict is invalid exactly when no order of the requests has non-decreasing times', () => {
+  test('the check for a monotonic clock gives invalid exactly when no order of the requests has non-decreasing times', () => {
     const verdicts = { valid: 0, invalid: 0 };
     fc.assert(
       fc.property(

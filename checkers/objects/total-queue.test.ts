@@ -303,7 +303,7 @@ describe('properties of total-queue', () => {
     );
   });
 
-  test('a lost acknowledged element is invalid if every dequeue has a known outcome', () => {
+  test('the total-queue check rejects the loss of an acknowledged element if every dequeue has a known outcome', () => {
     fc.assert(
       fc.property(randomCalls, fc.nat(), (calls, pick) => {
         const history = historyOf(calls);
@@ -320,7 +320,7 @@ describe('properties of total-queue', () => {
     );
   });
 
-  test('brute force finds no valid order for a history that the check calls invalid', () => {
+  test('brute force finds no valid order for a history that the total-queue check calls invalid', () => {
     const mutated = fc.record({
       calls: arbitraryCalls(ARGUMENTS_BY_FUNCTION, 5),
       value: fc.nat(4),

@@ -64,7 +64,7 @@ describe('unique-ids', () => {
     expect(result.summary).toMatch(summary);
   });
 
-  test('duplicate IDs are listed, most frequent first', () => {
+  test('the unique-ids check lists duplicate IDs, most frequent first', () => {
     const { details } = judge(uniqueIds(), history([5, 'x', 5, 7, 7, 7]));
     expect(detailsOf(details)).toMatchObject({
       attempted: 6,
@@ -91,11 +91,11 @@ describe('unique-ids', () => {
     ],
     [['b', 1], null],
     [[1, { a: 1 }], null],
-  ])('the reported range of the IDs %j is %j', (ids, range) => {
+  ])('the unique-ids check reports the range of the IDs %j as %j', (ids, range) => {
     expect(detailsOf(judge(uniqueIds(), history(ids)).details).range).toEqual(range);
   });
 
-  test('the verdict is invalid exactly when an ID is repeated', () => {
+  test('the unique-ids check gives invalid exactly when an ID is repeated', () => {
     fc.assert(
       fc.property(fc.array(fc.oneof(fc.nat(20), fc.string({ maxLength: 1 })), { minLength: 1 }), (ids) => {
         const { verdict } = judge(uniqueIds(), history(ids));

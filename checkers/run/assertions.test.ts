@@ -25,7 +25,7 @@ test.each(['always', 'reachability'])(
   },
 );
 
-test('declarations, a false `sometimes`, other events and a truncated line are not violations', () => {
+test('the assertions check ignores declarations, a false `sometimes` assertion, other events and a truncated line', () => {
   const lines = [
     assertionLine('always', 'declared', false, false),
     assertionLine('sometimes', 'rare', false),
@@ -40,7 +40,7 @@ test('declarations, a false `sometimes`, other events and a truncated line are n
   expect(result.details).toHaveProperty('marks', {});
 });
 
-test('a true `sometimes` assertion and a reached `reachable` assertion are recorded as marks', () => {
+test('a true `sometimes` assertion and a reached `reachable` assertion are recorded as coverage marks', () => {
   const lines = [
     assertionLine('sometimes', 'a', true),
     assertionLine('reachability', 'b', true),

@@ -86,7 +86,7 @@ test.each([
   ],
   ['a child process that a fault killed', 'LOG:  server process (PID 9) was terminated by signal 9: Killed'],
   ['a value that quotes a panic', 'put k1 "panic: not really"'],
-])('%s is not a crash', (_, output) => {
+])('the crash detector does not treat %s as a crash', (_, output) => {
   expect(causesIn(output)).toEqual([]);
 });
 

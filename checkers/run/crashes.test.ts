@@ -51,7 +51,7 @@ test.each<[string, readonly Line[]]>([
     'after a jump of the clock',
     [successfulGet, ...fault('clock'), exit('it exited with code 7: FATAL clock offset')],
   ],
-])('an orderly exit %s makes the run unknown', (_, lines) => {
+])("a node's orderly exit %s makes the run unknown", (_, lines) => {
   expect(check(lines).verdict).toBe('unknown');
 });
 
@@ -87,7 +87,7 @@ test.each<[string, readonly Line[], string]>([
     [],
     'Exception in thread "c" java.net.SocketException: Connection reset',
   ],
-])('a crash %s is only a warning', (_, lines, logged) => {
+])('a node crash %s is only a warning', (_, lines, logged) => {
   expect(check([successfulGet, ...lines], withOutputLog(logged))).toMatchObject({
     verdict: 'valid',
     warnings: [expect.stringMatching(/^not counted/)],

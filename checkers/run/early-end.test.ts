@@ -8,7 +8,7 @@ const results = (logs: Verdict): CheckResult[] => [
   { checker: 'goals', verdict: 'invalid', summary: '', details: null },
 ];
 
-test('after a violation ends a run early, the non-vacuity check is reported as not checked', () => {
+test('after a violation ends a run early, the check for enough operations and faults (non-vacuity) is reported as not checked', () => {
   expect(adjustForEarlyEnd(results('invalid')).map(({ checker, summary }) => [checker, summary])).toEqual([
     ['logs', ''],
     ['non-vacuity', 'not checked: the run ended early'],

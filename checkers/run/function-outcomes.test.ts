@@ -41,7 +41,7 @@ function check(calls: readonly Call[], workload: Partial<PlannedWorkload> = {}, 
 }
 
 describe('a function that never succeeded', () => {
-  test('a function that never succeeded makes the run unknown, and its most common error is named', () => {
+  test('an operation type that never succeeded makes the run unknown, and its most common error is named', () => {
     const errors = ['timeout', 'HTTP 404 for request 1', 'HTTP 500', 'HTTP 404 for request 22'];
     const { verdict, summary } = check([ok('get'), ...errors.map((error) => failed('put', error))]);
     expect(verdict).toBe('unknown');
@@ -50,7 +50,7 @@ describe('a function that never succeeded', () => {
     );
   });
 
-  test('a function that succeeded once does not make the run unknown', () => {
+  test('an operation type that succeeded once does not make the run unknown', () => {
     expect(check([failed('put', 'timeout'), ok('put')]).verdict).toBe('valid');
   });
 
@@ -75,7 +75,7 @@ describe('a function that never succeeded', () => {
     expect(check([...calls, ok('txn', writing)]).verdict).toBe('valid');
   });
 
-  test('a listed operation that mismatches, or fails after a fault, causes only a warning', () => {
+  test('an operation scripted in the plan that only mismatches, or fails after a fault, does not make the run unknown', () => {
     const scripted = { isScripted: true };
     expect(check([ok('put'), failed('cas', 'mismatch')], scripted).verdict).toBe('valid');
     const calls = [ok('get'), failed('put', 'timeout')];
@@ -90,7 +90,7 @@ describe('a function that never succeeded', () => {
 describe('too few operations', () => {
   const few = [ok('put'), ok('put')];
 
-  test('too few operations are attributed to machine load if there is no other cause', () => {
+  test("a run's shortage of operations is attributed to machine load if there is no other cause", () => {
     expect(check(few, {}, 10).summary).toContain('too busy');
   });
 
@@ -99,7 +99,7 @@ describe('too few operations', () => {
     ['a broken client', check([failed('put', 'no such module')], {}, 10), 'no such module'],
     ['the plan', check(few, { operations: 5 }, 10), 'allow only 5 operations'],
   ])(
-    'too few operations are not attributed to machine load if the cause is %s',
+    "a run's shortage of operations is not attributed to machine load if the cause is %s",
     (_, { summary, details }, cause) => {
       expect(summary).toContain(cause);
       expect(JSON.stringify(details)).not.toContain('too busy');

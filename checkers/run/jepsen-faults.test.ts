@@ -45,7 +45,7 @@ test('the unnamed start and stop ops of an old Jepsen test become a fault window
   ).toEqual([['nemesis', null, 10, 40]]);
 });
 
-test('the non-vacuity check counts a Jepsen fault without requiring an observed effect', () => {
+test('a fault in a Jepsen history counts towards a conclusive run even without an observed effect', () => {
   const { verdict, summary } = judge(
     new NonVacuity({ okOps: 1, faults: 0 }),
     ops(`
@@ -93,7 +93,7 @@ test.each([
   expect(windowsOf(nemesisHistory(start, stop))).toEqual([[fault, null, 10, 40]]);
 });
 
-test('a restart that follows no crash is listed as not counted', () => {
+test('the availability check lists a Jepsen restart that follows no crash as not counted among the faults', () => {
   expect(judge(new Availability(), ops(nemesisHistory('restart'))).summary).toContain(
     'not counted as faults: restart',
   );

@@ -80,7 +80,7 @@ describe('log-pattern', () => {
     },
   );
 
-  test('all matching lines are counted, and only the first ones are kept', () => {
+  test('the log-pattern check counts all matching lines, and keeps only the first ones', () => {
     const lines = Array.from({ length: 100 }, (_, n) => `panic ${n} ${'x'.repeat(1000)}`);
     const { details } = new LogPattern(/panic/, () => [log('n1', ...lines)]).finish();
     expect(details).toMatchObject({ logs: 1, lines: 100, matches: { count: 100 } });

@@ -186,7 +186,7 @@ describe('an inconclusive run', () => {
   });
 });
 
-test('the non-vacuity check reports manual interventions', () => {
+test('the check that a run tested enough (non-vacuity) reports manual interventions', () => {
   const text = `
   0    0      invoke put x 1
   100  runner info   workload.paused
@@ -225,7 +225,7 @@ test('a run with only final reads is inconclusive', () => {
   });
 });
 
-test('with too little traffic, the summary gives the rate reached, the setting to change and the machine load', () => {
+test("with too little traffic, an inconclusive run's summary gives the rate reached, the setting to change and the machine load", () => {
   const text = (idle: number): string => `
   0    0      invoke put x 1
   1000 0      ok     put x
@@ -241,7 +241,7 @@ test('with too little traffic, the summary gives the rate reached, the setting t
   ]);
 });
 
-test('for a fault without effect, the summary gives the reason and the setting to change', () => {
+test("for a fault without effect, an inconclusive run's summary gives the reason and the setting to change", () => {
   const stopped = PAUSE_FAULT.replace(
     '{"observed":true}',
     '{"observed":false,"evidence":{"asked":0,"answered":[]}}',
@@ -261,17 +261,17 @@ describe('a fault without effect', () => {
   const FAILED = fault('do', 6, '{"observed":false,"evidence":{"errors":{"n1":"timeout"}}}');
   const drawn = { okOps: 1, faults: 2, lanes: 'some' } as const;
 
-  test('a generated shutdown that ended with a kill causes only a warning', () => {
+  test('a randomly generated shutdown fault that ended with a kill causes only a warning', () => {
     const { verdict, warnings } = judge(new NonVacuity(drawn), ops(SUCCESSFUL_PUT + PAUSE_FAULT + KILLED));
     expect(verdict).toBe('valid');
     expect(warnings).toEqual([expect.stringContaining('n1 did not exit in time and had to be killed')]);
   });
 
-  test('a shutdown without effect makes the run unknown if the plan itself asks for it', () => {
+  test('a shutdown fault without effect makes the run unknown if the plan itself asks for it', () => {
     expect(check({ okOps: 1, faults: 2 }, SUCCESSFUL_PUT + PAUSE_FAULT + KILLED).verdict).toBe('unknown');
   });
 
-  test('a generated action that never succeeded makes the run unknown', () => {
+  test('a randomly generated administrative action that never succeeded makes the run unknown', () => {
     expect(check(drawn, SUCCESSFUL_PUT + PAUSE_FAULT + FAILED).lacks).toEqual([
       expect.stringMatching(/take effect: n1: timeout$/),
     ]);

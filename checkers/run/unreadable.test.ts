@@ -60,16 +60,19 @@ test.each([
   ['bank', { f: 'transfer', value: {} }, { f: 'read' }],
   ['queue', { f: 'enqueue', key: 'k1', value: 1 }, { f: 'dequeue', key: 'k1' }],
   ['list', { f: 'txn', value: [['append', 'k1', 1]] }, { f: 'txn', value: [['r', 'k1', null]] }],
-])('an unreadable %s is invalid if the final write succeeds', (_, write, read) => {
-  const history = [
-    completedOperation(write),
-    completedOperation(read),
-    FINAL_READS_MARK,
-    repeatedFailures(read, 'XX001: invalid page in block 3'),
-  ];
-  expect(resultOf(...history, finalWrite('ok')).verdict).toBe('invalid');
-  expect(resultOf(...history, finalWrite('info')).verdict).toBe('valid');
-});
+])(
+  'a history with an acknowledged but unreadable %s is invalid if the system still accepts a final write',
+  (_, write, read) => {
+    const history = [
+      completedOperation(write),
+      completedOperation(read),
+      FINAL_READS_MARK,
+      repeatedFailures(read, 'XX001: invalid page in block 3'),
+    ];
+    expect(resultOf(...history, finalWrite('ok')).verdict).toBe('invalid');
+    expect(resultOf(...history, finalWrite('info')).verdict).toBe('valid');
+  },
+);
 
 test.each<[string, readonly (Entry | readonly Entry[])[]]>([
   [

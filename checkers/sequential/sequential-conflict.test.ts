@@ -9,7 +9,7 @@ const conflicts = fc.array(fc.uniqueArray(fc.nat(19), { minLength: 1, maxLength:
   maxLength: 4,
 });
 
-test('the reported set of conflicting operations is contradictory and minimal', () => {
+test('the set of conflicting operations that the sequential-consistency check reports is contradictory and minimal', () => {
   fc.assert(
     fc.property(conflicts, (sets) => {
       const contradict = (kept: ReadonlySet<number>): boolean =>
@@ -23,7 +23,7 @@ test('the reported set of conflicting operations is contradictory and minimal', 
   );
 });
 
-test('a small set of conflicting operations is found among many with few searches', () => {
+test('the sequential-consistency check finds a small set of conflicting operations among many with few searches', () => {
   let asked = 0;
   const many = Array.from({ length: 10_000 }, (_, n) => n);
   const found = smallestConflict(many, (kept) => {
@@ -34,10 +34,10 @@ test('a small set of conflicting operations is found among many with few searche
   expect(asked).toBeLessThan(50);
 });
 
-test('the set of conflicting operations is empty if the fixed operations already contradict each other', () => {
+test('the sequential-consistency check reports an empty conflict set if the operations that it must keep already conflict', () => {
   expect(smallestConflict(operationNumbers, () => true)).toEqual([]);
 });
 
-test('no conflicting operations are reported if a search is undecided', () => {
+test('the sequential-consistency check reports no conflicting operations if a search is undecided', () => {
   expect(smallestConflict(operationNumbers, () => undefined)).toBeUndefined();
 });

@@ -139,7 +139,7 @@ describe('sequential', () => {
     expect(result.summary).toMatch(summary);
   });
 
-  test('the verdict is unknown if the search is too large', () => {
+  test('the sequential-consistency check gives unknown if the search is too large', () => {
     const { verdict, summary } = judge(new Sequential(kv(), { configurations: 0 }), ops(REORDERED_APPENDS));
     expect({ verdict, summary }).toEqual({
       verdict: 'unknown',
@@ -148,12 +148,12 @@ describe('sequential', () => {
     });
   });
 
-  test('the reported order places a stale read before the write that it missed', () => {
+  test('the sequential-consistency check orders a stale read before the write that it missed', () => {
     const { details } = judge(new Sequential(register()), ops(STALE_READ));
     expect(details).toMatchObject({ by: 'search', order: [2, 0], operations: 2, keys: 1, processes: 2 });
   });
 
-  test('appends are ordered by their results', () => {
+  test('the sequential-consistency check orders appends by their results', () => {
     const { verdict, details } = judge(new Sequential(kv()), ops(REORDERED_APPENDS));
     expect({ verdict, details }).toMatchObject({
       verdict: 'valid',
@@ -257,7 +257,7 @@ describe('properties of sequential', () => {
     count.set(decided, (count.get(decided) ?? 0) + 1);
   }
 
-  test('the verdict is invalid exactly when brute force finds no valid order', () => {
+  test('the sequential-consistency check gives invalid exactly when brute force finds no valid order', () => {
     const count = new Map<string, number>();
     const some = fc.option(fc.nat(2), { nil: undefined, freq: 3 });
     fc.assert(
@@ -268,7 +268,7 @@ describe('properties of sequential', () => {
     expect(count.get('valid by linearizability')).toBeGreaterThan(caseCount(100));
   });
 
-  test('the verdict is invalid exactly when brute force finds no valid order, ignoring real time', () => {
+  test('the sequential-consistency check gives invalid exactly when brute force finds no valid order, ignoring real time', () => {
     const count = new Map<string, number>();
     fc.assert(
       fc.property(serialHistories, (history) => agrees(history, count)),
@@ -279,7 +279,7 @@ describe('properties of sequential', () => {
     if (caseCount(5000, 166) === 5000) expect(count.get('invalid by search')).toBeGreaterThan(5);
   });
 
-  test('the order reported for a valid history is legal', () => {
+  test('the order that the sequential-consistency check reports for a valid history is legal', () => {
     fc.assert(
       fc.property(serialHistories, (history) => {
         const { verdict, details } = judge(new Sequential(register()), history);
@@ -301,7 +301,7 @@ describe('properties of sequential', () => {
     );
   });
 
-  test('the results reported for an invalid history contradict each other and are minimal', () => {
+  test('the results that the sequential-consistency check cites for an invalid history contradict each other and are minimal', () => {
     fc.assert(
       fc.property(serialHistories, (history) => {
         const { verdict, details } = judge(new Sequential(register()), history);

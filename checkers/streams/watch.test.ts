@@ -124,7 +124,7 @@ test.each([
   },
 );
 
-test('events that a progress notice overtook count as out of order only if they arrive in the wrong order', () => {
+test('watch events that arrive after a later progress notification count as out of order only if their own order is wrong', () => {
   const summaryOf = (...items: Json[]): string =>
     verdictOf(historyOf(`${SETUP_OPS}; ${poll(...items)}`.split('; ')));
   expect(summaryOf({ progress: 5 }, A, B)).toMatch(/^progress past a gap: .* at position 2 \(op 0\)$/);
@@ -213,7 +213,7 @@ test.for<[string, (batches: Json[]) => Json[], RegExp]>([
   },
 );
 
-test('with openAhead, streams start after the newest change, and a correct store is still valid', () => {
+test('with openAhead, watch streams start after the newest change, and a correct store is still valid', () => {
   for (const seed of [1, 2, 3, 4, 5]) {
     const ops = simulate(seed, (batches) => batches, { openAhead: 20 });
     const opens = ops.filter(({ type, f }) => type === 'invoke' && f === 'open');

@@ -62,14 +62,17 @@ test.each([
   [{ timeout: 0 }, '--timeout'],
   [{ deadline: -1 }, '--timeout'],
   [{ memory: 1000 }, '--memory'],
-])('a history with repeated values is unknown if the search exceeds the limit %o', (options, advice) => {
-  const checker = new Transactions('serializable', options);
-  for (const op of simulate({ transactions: 5000, objectType: 'registers', isolation: 'serializable' }))
-    checker.push(op);
-  const { verdict, summary } = checker.finish();
-  expect(verdict).toBe('unknown');
-  expect(summary).toContain(advice);
-});
+])(
+  'a transaction history with repeated values is unknown if the search exceeds the limit %o',
+  (options, advice) => {
+    const checker = new Transactions('serializable', options);
+    for (const op of simulate({ transactions: 5000, objectType: 'registers', isolation: 'serializable' }))
+      checker.push(op);
+    const { verdict, summary } = checker.finish();
+    expect(verdict).toBe('unknown');
+    expect(summary).toContain(advice);
+  },
+);
 
 test('a checker that never returns is stopped at the deadline', async () => {
   const endless = {

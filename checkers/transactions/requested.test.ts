@@ -172,7 +172,7 @@ test.each<[Steps, string]>([
   expect(proofs.flatMap(({ sentences }) => sentences).join('\n')).toContain(`T1 selected g ${sentence}`);
 });
 
-test('a history whose predicates cannot be checked is rejected', () => {
+test('a transaction history whose predicates cannot be checked is rejected', () => {
   const twice = concurrentHistory([['insert', 'g', 1]], [['insert', 'g', 1]]);
   expect(check(twice, 'serializable')).toMatchObject({
     verdict: 'unknown',
@@ -189,7 +189,7 @@ test('a history whose predicates cannot be checked is rejected', () => {
   ).toBe('unknown');
 });
 
-test('every kind of anomaly is shown and counted, although the first already violates the level', () => {
+test('every kind of transaction anomaly is shown and counted, although the first already violates the level', () => {
   const lostUpdate = (key: string): Steps[] => [
     [
       ['r', key, []],

@@ -102,7 +102,7 @@ const CASES: readonly (readonly [
 describe('anomalies and the levels that still hold', () => {
   const cases = CASES.map(([what, ops, holds, name]) => ({ what, ops, holds, name }));
   test.each(cases)(
-    'the check reports the anomaly and the levels that still hold: $what',
+    'the transaction check reports the anomaly and the isolation levels that still hold: $what',
     ({ ops, holds, name }) => {
       const { details, verdict, summary } = checkHistory(ops);
       expect([...details!.holds].sort(), summary).toEqual([...holds].sort());
@@ -112,7 +112,7 @@ describe('anomalies and the levels that still hold', () => {
   );
 });
 
-test('the text of a proof refers to the transactions that it lists', () => {
+test("the text of an isolation anomaly's proof refers to the transactions that it lists", () => {
   const { details } = checkHistory(history('+0 r x, a y 1', '+1 r y, a x 1'));
   const [{ sentences, transactions }] = details!.broken as [TransactionsDetails['broken'][number]];
   expect(sentences).toEqual([
@@ -137,7 +137,7 @@ test.each([
   expect(summary).toContain(`: ${title};`);
 });
 
-test('the summary names the first proof, and further kinds of anomaly follow it', () => {
+test("the transaction check's summary names the first proven anomaly, followed by the other kinds of anomaly", () => {
   const ops = history('+0 r z, a z 1', '+1 r z, a z 2', '+2 a x 1, a y 1', '+3 r x 1, r y');
   const { summary, details } = checkHistory(ops, 'snapshot-isolation');
   expect(summary).toMatch(/^not snapshot-isolation: fractured read;/);
@@ -166,7 +166,7 @@ test('the transaction count includes only committed transactions', () => {
   expect(checkHistory(history('+0 a x 1', '-0 fail')).verdict).toBe('unknown');
 });
 
-test('a duplicate element is reported with its reader and its writer', () => {
+test('the transaction check reports a duplicate list element with its reader and its writer', () => {
   const [{ sentences, transactions }] = checkHistory(
     history('+0 a x 1', '-0 ok', '+1 a x 2', '-1 ok', '+2 r x 1 2 1'),
   ).details!.broken as [TransactionsDetails['broken'][number]];
@@ -174,7 +174,7 @@ test('a duplicate element is reported with its reader and its writer', () => {
   expect(transactions.map(({ process }) => process)).toEqual([2, 0]);
 });
 
-test('a cycle is explained in as few steps as its keys and sessions allow', () => {
+test('a transaction dependency cycle is explained in as few steps as its keys and sessions allow', () => {
   const between = Array.from({ length: 20 }, (_, at) => `+${at + 2} a x ${at + 2}`);
   const all = Array.from({ length: 22 }, (_, at) => at + 1).join(' ');
   const ops = history('+1 a x 1, a y 1', ...between, '+30 a x 22, r y', `+31 r x ${all}`);
@@ -200,7 +200,7 @@ test('list elements in transactions are compared by content', () => {
   expect(checkHistory(ops)).toMatchObject({ verdict: 'valid' });
 });
 
-test('a history that satisfies the requested level is valid, although stronger levels fail', () => {
+test('a history that satisfies the requested isolation level is valid, although stronger levels fail', () => {
   const skew = history('+0 r x, a y 1', '+1 r y, a x 1');
   expect(checkHistory(skew, 'snapshot-isolation').verdict).toBe('valid');
   expect(checkHistory(skew, 'serializable').verdict).toBe('invalid');
@@ -213,7 +213,7 @@ test.each([
     [{ index: 0, time: 0, process: 0, type: 'invoke' as const, f: 'txn', value: [['inc', 'x', 1]] }],
     /expected steps r with append \(lists\) or w \(registers\), but found inc/,
   ],
-])('the verdict is unknown for a history that cannot be checked: %s', (_, ops, summary) => {
+])('the transaction check gives unknown for a history that cannot be checked: %s', (_, ops, summary) => {
   expect(checkHistory(ops)).toMatchObject({
     verdict: 'unknown',
     summary: expect.stringMatching(summary) as string,
@@ -229,7 +229,7 @@ test('each isolation level implies the weaker ones', () => {
 const HISTORY_COUNT = caseCount(15_000, 500);
 
 test(
-  'the levels of random list histories equal those found by trying every order of transactions',
+  'the isolation levels of random list histories equal those found by trying every order of transactions',
   { tags: ['drawn'] },
   () => {
     const seen = new Map<string, number>();

@@ -82,7 +82,7 @@ describe.each(['linearizable', 'sequential'] as const)('%s with a user model', (
     expect((await check(slot, history(1))).verdict).toBe('valid');
   });
 
-  test('a model that accepts everything on purpose is valid, with a warning', async () => {
+  test('a user model that accepts everything on purpose gives the verdict valid, with a warning', async () => {
     expect(await check({ ...register(ILLEGAL), step: (state) => state }, history(7))).toMatchObject({
       verdict: 'valid',
       warnings: ['step() of your model "register" also accepts made-up results'],
@@ -105,7 +105,7 @@ describe.each(['linearizable', 'sequential'] as const)('%s with a user model', (
     );
   });
 
-  test('a step() that modifies its state gives unknown', async () => {
+  test('a user model whose step() mutates its state gives the verdict unknown', async () => {
     const step = (state: unknown[], { f, value }: Input, output?: Output) => {
       if (f === 'write') state.push(value);
       return f === 'write' || output?.value === state.at(-1) ? state : ILLEGAL;

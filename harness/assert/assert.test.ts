@@ -44,7 +44,7 @@ describe('a history in a test', () => {
     await assertLinearizable(writeThenReadHistory(1), register(), { keepIn });
   });
 
-  test('a violation throws with the explanation, the counterexample and a command that reproduces it', async () => {
+  test('assertLinearizable throws on a violation, with the explanation, the counterexample and a command that reproduces it', async () => {
     const options = { keepIn: join(folder, 'results') };
     const { verdict, message } = await judgeHistory(writeThenReadHistory(null), 'register', options);
     expect(verdict).toBe('invalid');
@@ -123,7 +123,7 @@ describe('a history in a test', () => {
     ],
     ['nowhere.jsonl', 'register', 'no history at nowhere.jsonl'],
   ])(
-    'a malformed history throws an error instead of giving a verdict: %#',
+    'assertLinearizable throws an error for a malformed history instead of giving a verdict: %#',
     async (history, model, message) => {
       const given = history as readonly GivenOp[];
       await expect(assertLinearizable(given, model, { keepIn })).rejects.toMatchObject({
@@ -145,7 +145,7 @@ describe('a plan in a test', () => {
     seed: 3,
   };
 
-  test('an expected verdict passes, and the run folder can be checked again', async () => {
+  test('runPlan resolves if the verdict is the expected one, and the run folder can be checked again', async () => {
     const out = join(folder, 'results');
     const run = await runPlan(plan, { out });
     expect(run.verdict).toMatchObject({ plan: 'in-a-test', seed: 3, verdict: 'valid' });
@@ -153,7 +153,7 @@ describe('a plan in a test', () => {
     await assertLinearizable(join(run.folder, 'history.jsonl'), 'kv');
   });
 
-  test('an unexpected verdict rejects with the explanation and a command that reproduces it', async () => {
+  test('runPlan rejects on an unexpected verdict, with the explanation and a command that reproduces it', async () => {
     const file = join(root, 'plans/bugs/raft-kv/stale-read.yaml');
     const options = { out: join(folder, 'results'), host: 'sim', seed: 1, set: ['expect=valid'] };
     await expect(runPlan(file, options)).rejects.toMatchObject({
@@ -165,7 +165,7 @@ describe('a plan in a test', () => {
     });
   });
 
-  test('an invalid plan reports all errors and starts nothing', async () => {
+  test('runPlan reports all errors of an invalid plan and starts nothing', async () => {
     const out = join(folder, 'results');
     await expect(runPlan({ ...plan, host: 'simm', tiem: '1s' }, { out })).rejects.toThrow(
       /simm[^]*tiem|tiem[^]*simm/,

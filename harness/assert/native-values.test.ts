@@ -26,7 +26,7 @@ test.each<[string, unknown, unknown, unknown]>([
   expect(message).not.toContain('"#');
 });
 
-test('a set may be read as a Set, and a counter as a bigint', async () => {
+test('in a history passed to an assertion, a set may be read as a Set, and a counter as a bigint', async () => {
   expect((await judgeHistory(writeThenReadHistory(1, new Set([1]), 'add'), 'set', OPTIONS)).verdict).toBe(
     'valid',
   );
@@ -45,7 +45,7 @@ test('a custom model receives values with their recorded JavaScript types', asyn
   expect([await verdictOf(2n), await verdictOf(3n)]).toEqual(['valid', 'invalid']);
 });
 
-test('a value of an unsupported type is rejected, and the error names it', async () => {
+test('a history value of an unsupported type is rejected, and the error names it', async () => {
   await expect(judgeHistory(writeThenReadHistory(/a/, 1), 'register', OPTIONS)).rejects.toThrow(
     /op 0: value: .*found \/a\//,
   );

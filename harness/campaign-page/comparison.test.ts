@@ -8,7 +8,7 @@ const significantTraits = (failing: TraitSample, passing: TraitSample): readonly
     .differences.filter(({ isSignificant }) => isSignificant)
     .map(({ trait }) => trait);
 
-test('a trait of all 12 failing seeds and a third of 90 passing seeds is significant, with its counts', () => {
+test('in a campaign report, a feature of all 12 failing seeds and a third of 90 passing seeds is statistically significant', () => {
   const failing = { seeds: 12, with: { 'statement: merge': 12, 'fault: crash': 7, 'fault: pause': 12 } };
   const passing = { seeds: 90, with: { 'statement: merge': 30, 'fault: crash': 45, 'fault: pause': 90 } };
   expect(compare(failing, passing)).toMatchObject({
@@ -20,17 +20,17 @@ test('a trait of all 12 failing seeds and a third of 90 passing seeds is signifi
   });
 });
 
-test('a trait that splits 12 seeds exactly is significant, however many rare traits there are', () => {
+test('a run feature that exactly separates failing from passing seeds among 12 is significant, despite many rare features', () => {
   const rare = Object.fromEntries(Array.from({ length: 100 }, (_, index) => [`mark: ${index}`, 1]));
   const failing = { seeds: 6, with: { ...rare, 'setting: fsync off': 6 } };
   expect(significantTraits(failing, { seeds: 6, with: rare })).toEqual(['setting: fsync off']);
 });
 
-test('a trait of the only failing seed and of none of 20 passing seeds is not significant', () => {
+test('in a campaign report, a feature of the only failing seed and of none of 20 passing seeds is not significant', () => {
   expect(significantTraits({ seeds: 1, with: { 'fault: crash': 1 } }, { seeds: 20, with: {} })).toEqual([]);
 });
 
-test('an overlap is not significant if one of its faults explains the difference', () => {
+test('an overlap of two faults is not reported as correlated with failure if one of the faults alone explains the difference', () => {
   const sample = (seeds: number, crash: number, pause: number, both: number): TraitSample => ({
     seeds,
     with: { 'fault: crash': crash, 'fault: pause': pause, 'overlap: crash with pause': both },
@@ -41,7 +41,7 @@ test('an overlap is not significant if one of its faults explains the difference
   );
 });
 
-test('if 60 traits are unrelated to the failure, at most 1% of campaigns show a significant one', () => {
+test('if 60 features of the runs are unrelated to the failure, at most 1% of campaigns show a significant one', () => {
   const random = randomStream(1, 'comparison');
   const sample = (seeds: number): TraitSample => {
     const drawn = (percent: number): number =>

@@ -71,7 +71,7 @@ test.each([
   expect(launchOf(service, rest).container.sysctls).toEqual({});
 });
 
-test('a service is run to completion first only if another service depends on its completion', () => {
+test('a compose service is run to completion first only if another service depends on its completion', () => {
   const depends_on = {
     init: { condition: 'service_completed_successfully' },
     db: { condition: 'service_healthy' },
@@ -86,12 +86,12 @@ test.each([
   [{ command: [] }, ['/entry']],
   [{ entrypoint: ['/other'] }, ['/other']],
   [{ entrypoint: [], command: ['check'] }, ['check']],
-])('a service with %j runs the command %j', (service, argv) => {
+])('a compose service with %j runs the command %j', (service, argv) => {
   const { entrypoint, command } = launchOf(service);
   expect([...entrypoint, ...command]).toEqual(argv);
 });
 
-test("a service's settings override the image's", () => {
+test("a compose service's settings override those of its image", () => {
   expect(launchOf({})).toMatchObject({
     container: { user: 'db', workingDir: '/' },
     health: { argv: ['/bin/sh', '-c', 'ping'], timeout: 2000 },
@@ -121,7 +121,7 @@ test("a service's settings override the image's", () => {
   expect(launchOf({ healthcheck: { test: ['NONE'] } }).health).toBeUndefined();
 });
 
-test('a node has the names that Docker resolves, and a fixed address cannot be shared', () => {
+test('a node from a compose file has the host names that Docker resolves, and a fixed address cannot be shared', () => {
   const networks = { back: { aliases: ['store'], ipv4_address: '172.20.0.5' } };
   const shop = projectWith({ 'db.main': { networks } }, { networks: { back: { name: 'shop_back' } } });
   const service = shop.services[0]!;

@@ -32,7 +32,7 @@ test.each([
   [{ environment: { PASSWORD_FILE: '/conf/key' }, volumes }, 'PASSWORD', 'from-file'],
   [{ command: ['--port-range', '7'] }, 'port', undefined],
 ])(
-  'the setting of a service is read from its command or environment: in %j, %s is %j',
+  'the setting of a compose service is read from its command or environment: in %j, %s is %j',
   (service, name, value) => {
     const { services } = projectFromConfig({ name: 'shop', services: { db: service } });
     expect(findSetting(services[0]!, name)).toBe(value);

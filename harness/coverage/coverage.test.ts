@@ -37,7 +37,7 @@ function marksOf(cwd: string, { folder }: CodeReport): string[] {
   return [...lines].flatMap(([, line]) => /; \/\/ (\w+)$/.exec(source[Number(line) - 1]!)?.[1] ?? []).sort();
 }
 
-test('a campaign stops recording a block after its first hit, and a function once many seeds have entered it', () => {
+test("a campaign's code coverage stops recording a basic block after its first hit, and a function after many seeds enter it", () => {
   const reached = new ReachedCode();
   const functions = [{ address: 10, time: 0, isOwn: true }];
   const run = [{ id: 'a', path: '/a', blocks: [30, 10, 20], times: [0, 0, 0], functions }];
@@ -67,7 +67,7 @@ describe.runIf(canRun)('coverage', { tags: ['deep'] }, () => {
     expect(await entered(3000)).toEqual(['after_sleep 4']);
   });
 
-  test('a run records only the blocks that earlier runs have not reached', async () => {
+  test("a run's code coverage records only the basic blocks that earlier runs have not reached", async () => {
     const cwd = await buildFixtures('cc -O2 -s -o paths paths.c');
     const reached = new ReachedCode();
     const gains: (readonly [recorded: number, gained: number])[] = [];
@@ -102,7 +102,7 @@ describe.runIf(canRun)('coverage', { tags: ['deep'] }, () => {
     expect(saveMergedCode(shards, () => join(cwd, 'partial'))).toBeUndefined();
   });
 
-  test('recording coverage does not change the hash of a run with holds and signals', async () => {
+  test('recording coverage does not change the execution hash of a run with injected thread delays and signals', async () => {
     const cwd = await buildFixtures('cc -O2 -pthread -o correct correct.c');
     const close = keepTracers();
     try {

@@ -29,7 +29,7 @@ function processesWith(value: string): string[] {
 }
 
 describe.runIf(canDebug)('debug', { tags: ['deep'] }, () => {
-  test('debugging a seed of exec stops at breakpoints, steps forward and backward, and ends with the recorded hash', async () => {
+  test('debugging a run of `faultline exec` stops at breakpoints, steps forward and backward, and ends with the recorded hash', async () => {
     const project = await Project.create(BUILD_LEDGER);
     const { seed, all } = await project.exec('--', './ledger');
     expect(all).toContain(`debug ${seed}`);
@@ -59,7 +59,7 @@ describe.runIf(canDebug)('debug', { tags: ['deep'] }, () => {
     expectRecordedHash(result, project.hashOf(seed));
   });
 
-  test('the debugger stops a thread that is held at a breakpoint only once, when the hold ends', async () => {
+  test('the debugger stops only once for a thread with an injected delay at a breakpoint, when the delay ends', async () => {
     const project = await Project.create(BUILD_LEDGER);
     const symbols = (await execa('nm', ['ledger'], { cwd: project.folder })).stdout;
     const at = parseInt(/^(\w+) t book$/m.exec(symbols)![1]!, 16);
@@ -90,7 +90,7 @@ describe.runIf(canDebug)('debug', { tags: ['deep'] }, () => {
     expectRecordedHash(result, project.hashOf(seed));
   });
 
-  test('debugging a seed that a script starts stops at its deadlock, and can run backward from there', async () => {
+  test('debugging a program that a shell script starts stops at its deadlock, and can run backward from there', async () => {
     const project = await Project.create('cc -g -O0 -pthread -o failures failures.c');
     const { seed } = await project.exec('--', 'sh', '-c', 'ls; ./failures deadlock; true');
     const result = await project.debug(
@@ -188,7 +188,7 @@ describe.runIf(canDebug)('debug', { tags: ['deep'] }, () => {
     expect(exitCode).toBe(2);
   });
 
-  test('SIGKILL at a breakpoint leaves no process and no file', async () => {
+  test('killing a debug session with SIGKILL at a breakpoint leaves no process and no file', async () => {
     const project = await Project.create(BUILD_C_SERVER);
     await project.run('forget');
     const session = project.debug(

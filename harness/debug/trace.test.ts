@@ -82,7 +82,7 @@ describe.runIf(canDebug)('trace with a replay', { tags: ['deep'] }, () => {
     expect(events.find(({ call, result }) => call === 'accept' && result === null)).toMatchObject({ time });
   });
 
-  test('the trace of a seed shows its output with times and threads, and its system calls with results', async () => {
+  test("`faultline trace` shows a recorded program's output with times and threads, and its system calls with results", async () => {
     const project = await Project.create('cc -pthread -o ledger ledger.c');
     const { seed } = await project.exec('--no-holds', '--', 'sh', '-c', './ledger; cat missing');
     const events = eventsIn((await project.faultline('trace', seed, '--syscalls', '--json')).stdout);

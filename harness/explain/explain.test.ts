@@ -83,7 +83,7 @@ test('a correct history has nothing to explain', async () => {
   expect(await explainLines('0 put k1 a', '0 ok', '1 get k1', '1 ok a')).toBeUndefined();
 });
 
-test('a history without times gets an explanation without times', async () => {
+test('the explanation of a violation mentions no times if the history has none', async () => {
   const ops = parseHistory(['0 put k1 a', '0 ok', '0 put k1 b', '0 ok', '1 get k1', '1 ok a']);
   const { sentences = [] } = (await explanationOf(ops.map((op) => ({ ...op, time: 0 })))) ?? {};
   expect(sentences.join(' ')).toContain('acknowledged before the read began');

@@ -10,7 +10,7 @@ const HISTORY =
   '0 write 60; 1 read; 5 read; 2 write 65; 1 ok 60; 5 ok 60; 3 read; 2 ok; 0 ok; 4 read; 3 ok 65; 4 ok 60';
 
 test.each([1, 2])(
-  'the explanation of overlapping values cites op %d if the counterexample contains it',
+  'the explanation of two values whose lifetimes in a register overlap cites op %d if the counterexample contains it',
   (read) => {
     const scene = new ViolationContext('');
     for (const op of historyOf(HISTORY.split('; '))) scene.push(op);

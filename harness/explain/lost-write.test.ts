@@ -16,7 +16,7 @@ function sentenceFor(node: string, seconds: number): string | undefined {
   );
 }
 
-test('a write is not called lost if another node lacks it just after the acknowledgement', () => {
+test('an explanation does not call a write lost if another node lacks it just after the acknowledgement', () => {
   expect(sentenceFor('n2', 0.001)).toBeUndefined();
   expect(sentenceFor('n2', 5)).toContain('is lost');
   expect(sentenceFor('n1', 0.001)).toContain('is lost');

@@ -11,9 +11,9 @@ test.each([
   ['client', 'clients'],
   ['majority', 'majority-minority'],
   ['on', 'one'],
-])('the suggestion for %s is %s', (word, meant) => expect(nearest(word, SHAPES)).toBe(meant));
+])('the spelling suggestion for %s is %s', (word, meant) => expect(nearest(word, SHAPES)).toBe(meant));
 
 test.each(['minorities', 'x', '', 'completely-different', 'l'.repeat(1000)])(
-  'no suggestion is made for %.20s',
+  'no spelling suggestion is made for %.20s',
   (word) => expect(nearest(word, SHAPES)).toBeUndefined(),
 );

@@ -21,7 +21,7 @@ test.each([
   ['as a bare item', `- ${SIGNATURE}\n`],
   ['with CR line ends', `# reviewed\r- signature: ${quotedSignature(CRASH_FINDING)}\r  note: tracked\r`],
   ['in UTF-16', Buffer.from(`\ufeff- signature: ${quotedSignature(CRASH_FINDING)}\r\n`, 'utf16le')],
-])('a signature that is written %s is read', (_, content) => {
+])('the known-findings file accepts a failure signature that is written %s', (_, content) => {
   expect(readKnown(fileWith(content))).toEqual({ known: new Set([SIGNATURE]) });
 });
 
@@ -34,7 +34,7 @@ test.each([
 });
 
 test.each(['# reviewed\n- "set: a"', '# reviewed\n["set: a"]\n', '# reviewed\n- signature: set: a\n'])(
-  'a new finding is added to the file %j, which keeps its comment',
+  'a new finding is added to the known-findings file %j, which keeps its comment',
   (text) => {
     const file = fileWith(text);
     addKnown(file, [CRASH_FINDING]);

@@ -36,6 +36,6 @@ test('failure messages that differ only in values share one pattern', () => {
   expect(messagePattern('expected 1 leader')).not.toBe(messagePattern('expected 1 term'));
 });
 
-test('a test name pattern is split at its first slash outside brackets', () => {
+test('a Go test name pattern is split at its first slash outside brackets', () => {
   expect(splitPattern('Test(A|[/])/sub/case')).toEqual(['Test(A|[/])', '/sub/case']);
 });

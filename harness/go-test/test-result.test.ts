@@ -37,7 +37,7 @@ test.each([
     ['TestA: no subtest matches --run'],
   ],
   ['is never started', 'no database\n', 'skipped', ['TestA: TestMain did not run it']],
-])('with exit code 0, a test that %s gets its true status', (_, output, status, skips) => {
+])('with exit code 0, a Go test that %s gets its true status', (_, output, status, skips) => {
   const result = testResult('TestA', { status: 'exited', output, assertions: [] });
   expect([result.status, result.skips.map(({ test, reason }) => `${test}: ${reason}`)]).toEqual([
     status,
@@ -46,7 +46,7 @@ test.each([
   expect(result.findings).toHaveLength(status === 'failed' ? 1 : 0);
 });
 
-test('each failed subtest is a finding with its own message', () => {
+test('each failed Go subtest is a finding with its own message', () => {
   const output =
     RUN_LINE +
     subtestOutput('x', 'got 3 entries') +

@@ -188,7 +188,7 @@ describe('in the installed package', { tags: ['deep'] }, () => {
     });
   });
 
-  test('each matcher accepts a correct history and rejects a wrong one', async () => {
+  test('each test matcher of the installed package accepts a correct history and rejects a wrong one', async () => {
     writeFileSync(
       join(project, 'vitest.config.js'),
       "export default { test: { include: ['matchers.js'], testTimeout: 120_000 } };",

@@ -181,7 +181,7 @@ describe('in the installed package', { tags: ['deep'] }, () => {
   );
 
   test.runIf(process.platform === 'linux')(
-    'the documented client of a cluster sends its operations only to the kind `front`',
+    'the documented client of a cluster sends its operations only to nodes of the kind `front`',
     async () => {
       write('client.mjs', exampleCodeOf('client'));
       const { client } = (parse(exampleCodeOf('clusterClient')) as { system: { client: object } }).system;

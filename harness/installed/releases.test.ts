@@ -47,7 +47,7 @@ describe.each(readdirSync(ARCHIVES))('release %s', { tags: ['deep'] }, (archive)
     return stdout;
   }
 
-  test('every command still has its options', async () => {
+  test('every command still has the options that it had in an earlier release', async () => {
     expect(Object.keys(release.options)).toContain('run');
     for (const [command, options] of Object.entries(release.options)) {
       const offered = (await outputOf(`${command} --help`)).match(/--[\w-]+/g);
@@ -58,7 +58,7 @@ describe.each(readdirSync(ARCHIVES))('release %s', { tags: ['deep'] }, (archive)
     }
   });
 
-  test('every export still exists', async () => {
+  test('every export of an earlier release still exists', async () => {
     for (const [module, names] of Object.entries(release.exports)) {
       const script = `console.log(Object.keys(await import('${module}')).join(' '))`;
       const { stdout } = await execa(process.execPath, ['--input-type=module', '-e', script], {
@@ -68,14 +68,14 @@ describe.each(readdirSync(ARCHIVES))('release %s', { tags: ['deep'] }, (archive)
     }
   });
 
-  test('every built-in plan is still valid', async () => {
+  test('every built-in plan of an earlier release is still valid', async () => {
     const plans = readdirSync(join(folder, 'plans'), { recursive: true, encoding: 'utf8' });
     const paths = plans.filter((file) => file.endsWith('.yaml')).map((file) => `plans/${file}`);
     expect(paths.length).toBeGreaterThan(20);
     await outputOf(`validate ${paths.join(' ')}`);
   });
 
-  test('every JSON output still has its fields and its exit code', async () => {
+  test('every JSON output still has the fields and the exit code that it had in an earlier release', async () => {
     expect(release.outputs.length).toBeGreaterThan(3);
     for (const { command, status, json } of release.outputs) {
       const stdout = await outputOf(`${command} --json`, status);
@@ -88,7 +88,7 @@ describe.each(readdirSync(ARCHIVES))('release %s', { tags: ['deep'] }, (archive)
   });
 
   test.each(['valid', 'violation', 'shrunk'])(
-    'the run folder %s can be reported and replayed',
+    'the run folder %s of an earlier release can be reported and replayed',
     async (run) => {
       await outputOf(`report runs/${run}`);
       expect(existsSync(join(folder, 'runs', run, 'report.html'))).toBe(true);

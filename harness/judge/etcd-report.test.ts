@@ -224,13 +224,13 @@ test.each<[string, RequestAndResponse[], string]>([
   expect(output).toContain(text);
 });
 
-test('a report of unconditional requests on single keys is checked with the model kv', async () => {
+test('an etcd robustness report of unconditional requests on single keys is checked with the model kv', async () => {
   expect(
     await checkReport([putKeyB, [txn([], [get('b')]), txnResponse(3, { KVs: [keyValue('b', '2', 3)] })]]),
   ).toMatch(/^valid: JSON lines, kv/);
 });
 
-test('a report of a store that was not empty, or with another model, is refused', async () => {
+test('an etcd robustness report is refused if the store did not start empty, or if a model is also specified', async () => {
   expect(await checkReport([[rangeRequest(), rangeResponse(9, [keyValue('a', '1', 2)])]])).toMatch(
     /^refused.*empty etcd/s,
   );

@@ -99,7 +99,7 @@ test.each<[string, CheckerName, readonly Step[], readonly boolean[]]>([
     [true, true],
   ],
 ])(
-  'the signature %j of an earlier release matches only the findings that it described',
+  'the finding signature %j of an earlier release matches only the findings that it described',
   async (signature, check, steps, listed) => {
     const findings = await findingsIn(check, steps);
     expect(
@@ -110,7 +110,7 @@ test.each<[string, CheckerName, readonly Step[], readonly boolean[]]>([
   },
 );
 
-test('a verdict of an earlier release has the finding that its explanation names', () => {
+test('a verdict saved by an earlier release is read as having the finding that its explanation names', () => {
   const checks = [{ checker: 'linearizable', verdict: 'invalid' as const, summary: 'not linearizable' }];
   const [finding] = findingsOf({ checks, explanation: { pattern: 'split brain: stale read' } });
   expect(signatureOf(finding!)).toBe('linearizable: stale read');

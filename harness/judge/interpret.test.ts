@@ -228,7 +228,7 @@ describe('transactions', () => {
       { init: { x: 5 } },
       /^valid/,
     ],
-  ])('transactions are mapped to a model: %s', async (_, lines, said, expected) => {
+  ])('a model is inferred for an imported history of transactions: %s', async (_, lines, said, expected) => {
     expect(await verdictOf('edn', lines, said)).toMatch(expected);
   });
 });
@@ -243,7 +243,7 @@ describe('keys', () => {
     ['edn', pairs(' ', 'nil')],
     ['log', pairs(' ', 'nil')],
     ['json', pairs(',', 'null')],
-  ])('keys are detected inside values in the format %s', async (format, lines) => {
+  ])("an imported history's keys are detected inside its values in the format %s", async (format, lines) => {
     expect(await verdictOf(format, lines)).toMatch(/^valid .*keys from values/);
   });
 
@@ -305,9 +305,12 @@ describe('keys', () => {
       { key: 'none' },
       /^valid .*one object/,
     ],
-  ])('keys are detected or requested: %s', async (_, format, lines, said, expected) => {
-    expect(await verdictOf(format, lines, said)).toMatch(expected);
-  });
+  ])(
+    "an imported history's keys are detected, or the user is asked to name them: %s",
+    async (_, format, lines, said, expected) => {
+      expect(await verdictOf(format, lines, said)).toMatch(expected);
+    },
+  );
 });
 
 describe('initial values, nil and results', () => {
@@ -422,7 +425,7 @@ describe('initial values, nil and results', () => {
       /^valid/,
     ],
   ])(
-    'initial values, nil and boolean results are interpreted: %s',
+    'initial values, nil and boolean results of an imported history are interpreted: %s',
     async (_, format, lines, said, expected) => {
       expect(await verdictOf(format, lines, said)).toMatch(expected);
     },
@@ -466,7 +469,7 @@ test.each<[string, string, readonly Line[], Partial<CheckRequest>, RegExp]>([
 });
 
 test.each(['k', 'lock', 'accountId', 'file-name'])(
-  'the error for an unrecognized member suggests it as the key: %s',
+  'the error for an unrecognized field of an imported history suggests it as the key: %s',
   async (name) => {
     const file = join(folder, 'history.edn');
     writeFileSync(file, `{:process 0, :type :invoke, :f :put, :${name} "a", :value 1}\n`);

@@ -18,7 +18,7 @@ async function verdictsOf(
   return judged.checks.slice(0, checks.length).map(({ checker, verdict }) => [checker, verdict]);
 }
 
-test('the judge runs the requested checks in order', async () => {
+test('the checks requested for a history run in the given order', async () => {
   const staleRead: readonly Omit<Op, 'index' | 'time'>[] = [
     { process: 0, type: 'invoke', f: 'write', key: 'x', value: 1 },
     { process: 0, type: 'ok', f: 'write', key: 'x' },

@@ -343,14 +343,14 @@ describe('a declared rule', () => {
     [{ module: 'rules.mjs' }, [x('n1', 2), x('n1', 1)], 'on n1, x fell'],
     [{ module: './rules.mjs' }, [x('n1', 0)], 'has a bug: TypeError: the function returned false'],
   ])(
-    'a rule declared in the plan, %j, gives the expected result for its statuses (%#)',
+    'a status invariant declared in the plan, %j, gives the expected result for the node statuses (%#)',
     async (rule, steps, expected) => {
       const { verdict, summary } = await checkInvariants(withRule(rule), steps);
       expect(verdict === 'valid' ? verdict : summary).toContain(expected);
     },
   );
 
-  test("a declared rule also works for a JavaScript system, and receives the node's status facts", async () => {
+  test("a status invariant declared in the plan also works for a JavaScript system, and receives the node's status facts", async () => {
     const steps = [7, 8].map((hash, at) =>
       printedStep(`n${at + 1}`, 'follower', 1, 1, { committed: [[16, 1, hash]] }),
     );
@@ -359,13 +359,13 @@ describe('a declared rule', () => {
     );
   });
 
-  test('a rule that its module does not export is rejected with the names that it does export', async () => {
+  test('a custom invariant that its module does not export is rejected with the names that it does export', async () => {
     await expect(checkInvariants(withRule({ module: './rules.mjs' }, 'other'), [])).rejects.toThrow(
       /no function `other`.*it has myRule/,
     );
   });
 
-  test("a rule's module is not loaded when a recorded run is checked", async () => {
+  test("a custom invariant's module is not loaded when a recorded run is checked", async () => {
     const loaded = await programInvariants(
       planOf(withRule({ module: './absent.mjs' })),
       (module) => `without ${module}`,
@@ -373,7 +373,7 @@ describe('a declared rule', () => {
     expect(loaded?.missing).toBe('without ./absent.mjs');
   });
 
-  test('a declared rule is preserved in the plan of a run folder', () => {
+  test('a declared status invariant is preserved in the plan of a run folder', () => {
     const plan = planOf({
       ...withRule({ unique: 'x', when: { role: 'leader' } }),
       replicaGroups: [['n1', 'n2']],
@@ -390,7 +390,7 @@ describe('a declared rule', () => {
     [{ status: { log: '(' } }, 'invalid regular expression'],
     [{ status: POLLED_STATUS, replicaGroups: [['n1'], ['n1']] }, '`n1` is listed twice'],
     [{ status: POLLED_STATUS, replicaGroups: [['n9']] }, 'unknown node or kind'],
-  ])('an invalid declared rule is rejected (%#)', (system, message) => {
+  ])('an invalid status invariant in a plan is rejected (%#)', (system, message) => {
     const result = resolveSystem(system);
     expect('problems' in result && JSON.stringify(result.problems)).toContain(message);
   });

@@ -31,7 +31,7 @@ async function verdictsOf(history: (read: number) => string, options?: TextOptio
 /** After a write of 1 and a write of 2 with this outcome: the verdicts if a read returns 1, and if it returns 2. */
 const EXPECTED_VERDICTS = { ok: 'invalid valid', fail: 'valid invalid', info: 'valid valid' };
 
-test('a table with a duration column instead of an end time is rejected, naming the column', async () => {
+test('a history table with a duration column instead of an end time is rejected, naming the column', async () => {
   expect(await checkText('client,start,latency_ms,f,value\n0,10,3,write,1')).toMatch(/^refused.*latency_ms/);
 });
 
@@ -44,7 +44,7 @@ describe('the outcome of a write', () => {
     ['http', '200', '503'],
     ['message', '', 'connection reset by peer'],
   ])(
-    'a column %s with the ambiguous values %s and %s is rejected, naming the column',
+    "a history table's column %s with the ambiguous values %s and %s is rejected, naming the column",
     async (column, good, second) => {
       const history = csvHistory(
         `f,value,${column}`,
@@ -85,7 +85,7 @@ describe('the outcome of a write', () => {
     ['http', '200', '503', 'info', 'info=503'],
     ['message', '', 'connection reset by peer', 'info', 'info=message'],
   ])(
-    'in a column %s, after the value %s, the value %s is read as the outcome %s',
+    "in a history table's column %s, after the value %s, the value %s is read as the outcome %s",
     async (column, good, second, outcome, map) => {
       const history = (read: number): string =>
         csvHistory(`f,value,${column}`, `write,1,${good}`, `write,2,${second}`, `read,${read},${good}`);
@@ -111,7 +111,7 @@ describe('the outcome of a write', () => {
     },
   );
 
-  test('a table row without an end time has an unknown outcome', async () => {
+  test('an operation in a history table without an end time has an unknown outcome', async () => {
     const history = (read: number): string =>
       `client,start_ns,end_ns,op,value\n1,30,,write,2\n0,10,20,write,1\n2,50,60,read,${read}`;
     expect(await verdictsOf(history)).toBe(EXPECTED_VERDICTS.info);
@@ -206,11 +206,14 @@ test.each<[string, string, RegExp, TextOptions?]>([
     { map: 'fail=409' },
   ],
   ['a key under another name', csvHistory('f,k,value', 'write,a,1', 'read,b,'), /^valid/, { key: 'k' }],
-])('a table of whole operations is interpreted or rejected: %s', async (_, history, expected, options) => {
-  expect(await checkText(history, options)).toMatch(expected);
-});
+])(
+  'a history table with one row per operation is interpreted or rejected: %s',
+  async (_, history, expected, options) => {
+    expect(await checkText(history, options)).toMatch(expected);
+  },
+);
 
-test('numeric status codes are rejected until --map defines them', async () => {
+test('numeric status codes in an imported history are rejected until --map defines them', async () => {
   const history = (read: number): string =>
     porcupineHistory(
       [{ Op: 1, Key: 'k', Value: '1' }, { Value: '' }],

@@ -33,7 +33,7 @@ function agendaFor(files: { readonly [path: string]: string }) {
   };
 }
 
-test('the matrix searches for each bug with its own plan and with the swarm of its system', () => {
+test("the bug matrix searches for each seeded bug with its own plan and with its system's randomized (swarm) plan", () => {
   expect(
     agendaFor({
       'bugs/raft-kv/stale-read.yaml': 'host: sim\n',
@@ -49,7 +49,7 @@ test('the matrix searches for each bug with its own plan and with the swarm of i
   });
 });
 
-test('the matrix searches for a bug with the swarm that names it in `finds`, or with its own plan if that is a swarm', () => {
+test("the bug matrix uses the randomized plan that names a bug in `finds`, or the bug's own plan if that is randomized", () => {
   expect(
     agendaFor({
       'bugs/raft-kv/stale-read.yaml': 'explore: { nodes: [3, 5] }\n',
@@ -62,14 +62,14 @@ test('the matrix searches for a bug with the swarm that names it in `finds`, or 
   ]);
 });
 
-test('a bug without its own plan is still listed in the matrix', () => {
+test('a seeded bug without its own plan is still listed in the bug matrix', () => {
   expect(agendaFor({}).aims).toEqual([
     ['stale-read', undefined, undefined, undefined],
     ['vote-not-persisted', undefined, undefined, undefined],
   ]);
 });
 
-test('a swarm that expects a violation or enables a bug is not used for the correct system', () => {
+test('the bug matrix does not test a correct system with a randomized plan that expects a violation or enables a bug', () => {
   expect(
     agendaFor({
       'explore/a.yaml': 'expect: invalid\n',
@@ -78,25 +78,29 @@ test('a swarm that expects a violation or enables a bug is not used for the corr
   ).toEqual(['explore/b.yaml']);
 });
 
-test('the matrix rejects an invalid plan', () => {
+test('`faultline matrix` rejects an invalid plan', () => {
   const folder = writePlans({ 'explore/a.yaml': 'seed: none\n' });
   expect(() => agendaOf(folder, catalogue)).toThrow(BadPlan);
 });
 
-test('every built-in seeded bug has a plan that enables it, and a swarm', { tags: ['deep'] }, async () => {
-  const all = await loadCatalogue();
-  const { targets } = agendaOf(shippedPlans()!, all);
-  expect(targets.length).toBeGreaterThanOrEqual(16);
-  for (const { system, bug, ownPlan, swarmPlan } of targets) {
-    expect(ownPlan, `${system} ${bug}`).toBeDefined();
-    expect(swarmPlan, `${system} ${bug}`).toBeDefined();
-    const loaded = loadPlan(ownPlan!, {}, all);
-    if ('problems' in loaded) throw new Error(JSON.stringify(loaded.problems));
-    const { expect: expected, system: of } = loaded.plan;
-    expect({ of: of.name, bugs: of.bugs, expected }).toEqual({
-      of: system,
-      bugs: [bug],
-      expected: 'invalid',
-    });
-  }
-});
+test(
+  'every built-in seeded bug has a plan that enables it, and a randomized (swarm) plan',
+  { tags: ['deep'] },
+  async () => {
+    const all = await loadCatalogue();
+    const { targets } = agendaOf(shippedPlans()!, all);
+    expect(targets.length).toBeGreaterThanOrEqual(16);
+    for (const { system, bug, ownPlan, swarmPlan } of targets) {
+      expect(ownPlan, `${system} ${bug}`).toBeDefined();
+      expect(swarmPlan, `${system} ${bug}`).toBeDefined();
+      const loaded = loadPlan(ownPlan!, {}, all);
+      if ('problems' in loaded) throw new Error(JSON.stringify(loaded.problems));
+      const { expect: expected, system: of } = loaded.plan;
+      expect({ of: of.name, bugs: of.bugs, expected }).toEqual({
+        of: system,
+        bugs: [bug],
+        expected: 'invalid',
+      });
+    }
+  },
+);

@@ -8,7 +8,7 @@ const parseArguments = (text: string) =>
     catalogue,
   );
 
-test('by default the matrix runs everything except seeds of correct systems', () => {
+test('by default, `faultline matrix` runs every bug search, but does not test the correct systems', () => {
   const { sections, seeds, tries, duration, isSelected, systems, json } = parseArguments('');
   expect({ sections, seeds, tries, duration, json }).toEqual({
     sections: ['plan', 'processes', 'swarm'],
@@ -21,7 +21,7 @@ test('by default the matrix runs everything except seeds of correct systems', ()
   expect(isSelected({ system: 'raft-kv', bug: 'stale-read' })).toBe(true);
 });
 
-test('the matrix options select only the requested systems, bugs and methods', () => {
+test('the options of `faultline matrix` select only the requested systems, bugs and methods', () => {
   const { isSelected, systems, sections, seed, duration, correct } = parseArguments(
     '--system raft-kv --bug stale-read --only swarm --only plan --seed 0 --for 4m',
   );
@@ -51,7 +51,7 @@ test.each([
   ['--for long', '--for: '],
   ['--frobnicate', '--frobnicate'],
   ['plan.yaml', 'plan.yaml'],
-])('the matrix rejects the arguments %s', (text, problem) => {
+])('`faultline matrix` rejects the arguments %s', (text, problem) => {
   expect(() => parseArguments(text)).toThrow(BadArguments);
   expect(() => parseArguments(text)).toThrow(problem);
 });

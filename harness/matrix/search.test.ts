@@ -60,7 +60,7 @@ function setUpSearch(options: Partial<SearchOptions> = {}): {
 }
 
 test.each(['plan', 'swarm'] as const)(
-  'the matrix finds a seeded bug with its %s, and the saved plan reproduces it',
+  '`faultline matrix` finds a seeded bug with its %s, and the saved plan reproduces it',
   async (way) => {
     const { aim, options } = setUpSearch();
     const row = await searchForBug(aim, way, 'sim', options);
@@ -73,7 +73,7 @@ test.each(['plan', 'swarm'] as const)(
   },
 );
 
-test('a bug that does not appear within the seed limit is reported as not found', async () => {
+test('`faultline matrix` reports a bug that does not appear within the seed limit as not found', async () => {
   const { aim, options } = setUpSearch({ seeds: 3 });
   const heard: number[] = [];
   const row = await searchForBug({ ...aim, bug: 'snapshot-loses-tail' }, 'plan', 'sim', {
@@ -84,7 +84,7 @@ test('a bug that does not appear within the seed limit is reported as not found'
   expect(heard).toEqual([1, 2, 3]);
 });
 
-test('a bug without a plan is reported as not found', async () => {
+test('`faultline matrix` reports a bug without a plan as not found', async () => {
   const { aim, options } = setUpSearch();
   expect(await searchForBug({ ...aim, ownPlan: undefined }, 'plan', 'sim', options)).toMatchObject({
     found: false,
@@ -93,7 +93,7 @@ test('a bug without a plan is reported as not found', async () => {
   });
 });
 
-test('the matrix reports no violation for seeds of a correct system', async () => {
+test('`faultline matrix` reports no violation for seeds of a correct system', async () => {
   const { file, options } = setUpSearch({ seeds: 5 });
   const row = await exploreCorrectSystem({ system: 'raft-kv', file }, options);
   expect(row).toMatchObject({ seeds: 5, invalid: 0, failed: 0, summaries: [] });

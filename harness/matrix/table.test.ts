@@ -43,7 +43,7 @@ const matrixResult = (bugs: readonly Row[], clean: readonly CorrectRow[] = []): 
   correct: clean,
 });
 
-test('the matrix prints one table per system, one row per bug and one column per search method', () => {
+test('`faultline matrix` prints one table per system, one row per bug and one column per search method', () => {
   const text = matrixTable(
     matrixResult(
       [
@@ -85,6 +85,9 @@ test.each<[string, readonly Row[], readonly CorrectRow[], boolean]>([
   ['a violation of a correct system', [bugRow({})], [correctSystemRow({ invalid: 1 })], false],
   ['a seed that crashed', [], [correctSystemRow({ failed: 1 })], false],
   ['no conclusive seed', [], [correctSystemRow({ valid: 0, unknown: 2000 })], false],
-])('the matrix passes only if all bugs are found and correct systems are valid: %s', (_, bugs, clean, is) => {
-  expect(matrixPasses({ bugs, correct: clean })).toBe(is);
-});
+])(
+  '`faultline matrix` passes only if all bugs are found and correct systems are valid: %s',
+  (_, bugs, clean, is) => {
+    expect(matrixPasses({ bugs, correct: clean })).toBe(is);
+  },
+);

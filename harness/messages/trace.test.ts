@@ -86,7 +86,7 @@ test('the message trace follows a value to every node that lacked it, and ignore
   ]);
 });
 
-test("the diagram shows a node's requests to a service, and omits columns in a narrow terminal", async () => {
+test("the message diagram shows a node's requests to a service, and omits columns in a narrow terminal", async () => {
   const file = writeMessageLog(`
     10 c1 n0 {"type":"add","delta":3,"msg_id":1}
     11 n0 seq-kv {"type":"read","key":"sum","msg_id":7}

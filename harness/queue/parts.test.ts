@@ -36,7 +36,7 @@ describe('a run’s folder', () => {
     writeFileSync(join(folder, 'run', name), text);
   };
 
-  test('a packed run folder is unpacked completely', () => {
+  test('a run folder packed for the job queue is unpacked completely', () => {
     write('plan.yaml', 'name: x');
     write('nodes/log', 'é\n'.repeat(1000));
     const packed = packFolder(join(folder, 'run'));
@@ -45,7 +45,7 @@ describe('a run’s folder', () => {
     expect(readFileSync(join(folder, 'back/nodes/log'), 'utf8')).toBe('é\n'.repeat(1000));
   });
 
-  test('files beyond the size limit are omitted and named, largest first', () => {
+  test('packing a run folder omits and names the files beyond the size limit, largest first', () => {
     write('verdict.json', '{}');
     write('history.jsonl', Array.from({ length: 5000 }, (_, at) => (at * 7919) % 10007).join());
     const packed = packFolder(join(folder, 'run'), 1000);
@@ -86,12 +86,12 @@ describe('worker eligibility', () => {
     return { ...campaign, module: { path: 'system', digest: digestOf(join(folder, 'project/system')) } };
   };
 
-  test('a worker rejects a job from a different build, and names both versions', () => {
+  test('a queue worker rejects a job from a different build, and names both versions', () => {
     expect(whyIneligible(campaign, able)).toBeUndefined();
     expect(whyIneligible(campaign, { ...able, faultline: '2 (b)' })).toMatch(/1 \(a\).*2 \(b\)/);
   });
 
-  test('a worker runs a user module only with permission, and only if its copy is identical', () => {
+  test('a queue worker runs a user module only with permission, and only if its copy is identical', () => {
     const modules = join(folder, 'project');
     const asked = own();
     expect(whyIneligible(asked, able)).toMatch(/--allow-modules DIR/);
@@ -115,7 +115,7 @@ describe('worker eligibility', () => {
     expect(write('common/limit.js', 'module.exports = 2;')).not.toBe(before);
   });
 
-  test('a program runs only with --allow-programs, in the worker’s copy of the project', () => {
+  test('a queue worker runs a program only with --allow-programs, in its own copy of the project', () => {
     const asked: CampaignNotice = { ...campaign, host: 'netns', project: '/srv/app' };
     const system = { ...plan.system, program: '/srv/app/server', bin: '/srv/apple' };
     const program: Plan = { ...plan, host: 'netns', system };
@@ -162,6 +162,6 @@ test.each([
   [Object.assign(new Error('self-signed certificate'), { code: 'X' }), /NODE_EXTRA_CA_CERTS/],
   [new Error("OOM command not allowed when used memory > 'maxmemory'."), /out of memory/],
   [new Error('something new'), /^Redis at h:1: something new$/],
-])('the connection error %s is reported with advice', (error, said) =>
+])('the queue server connection error %s is reported with advice', (error, said) =>
   expect(describeConnectionError(error, 'h:1')).toMatch(said),
 );

@@ -100,7 +100,7 @@ describe.skipIf(!hasRedis)(needsRedis, { tags: ['deep'] }, () => {
     ]);
   });
 
-  test('a seed whose worker is stopped three times is retried, and its next result is used', async () => {
+  test('a seed whose queue worker is stopped three times is retried, and its next result is used', async () => {
     const correct = ['--set', 'system.bugs=[]', '--out', 'handed-over'];
     const asked = start('explore', 'small.yaml', '--host', 'process', '--seeds', '1', '--json', ...correct);
     // Stop a worker three times, which is as many attempts as a job has.

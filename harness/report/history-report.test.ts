@@ -6,7 +6,7 @@ import { reportOfHistory } from './history-report.ts';
 
 const silentProgress = { read: () => {}, checked: () => {}, clear: () => {} };
 
-test('a foreign history is reported with the given options and without invented details', async () => {
+test('the report on a history from another tool uses the given options and invents no run details', async () => {
   const folder = mkdtempSync(join(tmpdir(), 'faultline-report-'));
   const file = join(folder, 'locks.edn');
   const lines = [0, 1].flatMap((process) =>

@@ -138,7 +138,7 @@ const allRuns = [
   allowedUnknownRun,
 ];
 
-test('only expected verdicts pass; skipped runs and allowed unknowns do not fail', () => {
+test('in CI reports, only expected verdicts pass; skipped runs and allowed unknowns do not fail', () => {
   expect(allRuns.map(runStatusOf)).toEqual([
     'met',
     'violated',

@@ -48,13 +48,13 @@ test.each([
   },
 );
 
-test('a very short last bucket is merged into the previous one', () => {
+test('a very short last bucket of a time series is merged into the previous one', () => {
   const series = new Series();
   for (const op of [...operation(0, 1, 1, 'ok'), ...operation(0, 12, 1, 'ok')]) series.push(op);
   expect(series.finish()).toMatchObject({ end: 13, buckets: [{ ok: 2 }] });
 });
 
-test('a run of any length has at most 300 buckets, which count every operation', () => {
+test('the time series of a run of any length has at most 300 buckets, which count every operation', () => {
   fc.assert(
     fc.property(
       fc.array(fc.tuple(fc.integer({ min: 0, max: 10_000_000 }), fc.integer({ min: 0, max: 50 })), {

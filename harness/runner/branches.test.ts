@@ -65,7 +65,7 @@ test('a branch of a simulated run repeats its prefix, continues with new random 
   expectBranches(planOf(SIMULATED_PLAN), 1200.5, 2000));
 
 test.runIf(canTraceRedis)(
-  'a branch of a lockstep run repeats its prefix, continues with new random choices, and can be saved and branched again',
+  'a branch of a deterministic run of real programs repeats its prefix, makes new random choices, and can be saved and rebranched',
   { tags: ['deep'] },
   () => {
     const release = keepTracers();
@@ -73,7 +73,7 @@ test.runIf(canTraceRedis)(
   },
 );
 
-test('no fault starts after a branch with `faults: false`', async () => {
+test('a run that branches from another with `faults: false` starts no fault after the branch point', async () => {
   const plan = planOf(SIMULATED_PLAN);
   const [original, calm] = [
     await historyOf(plan),
@@ -83,7 +83,7 @@ test('no fault starts after a branch with `faults: false`', async () => {
   expect(faultStarts(calm)).toEqual(faultStarts(opsBetween(original, 0, 1200)));
 });
 
-test('a plan whose branches are not in time order is rejected', () => {
+test('a plan whose branch points for reseeding the run are not in time order is rejected', () => {
   expect(() => planOf(`${SIMULATED_PLAN}\nbranches: [{ at: 2s, seed: 1 }, { at: 1s, seed: 1 }]`)).toThrow(
     /in order of time/,
   );

@@ -19,11 +19,11 @@ function fileOf(name: string, lines: readonly string[]): string {
 
 const COMMON_LINES = Array.from({ length: 20 }, (_, n) => `line ${n}`);
 
-test('identical traces have no divergence', async () => {
+test('comparing the traces of two identical runs finds no divergence', async () => {
   expect(await firstDivergence(fileOf('a', COMMON_LINES), fileOf('b', COMMON_LINES))).toBeUndefined();
 });
 
-test('a divergence reports the first differing line and the lines before it', async () => {
+test("a divergence between two runs' traces reports the first differing line and the lines before it", async () => {
   const [a, b] = [
     fileOf('a', [...COMMON_LINES, 'x', 'same again']),
     fileOf('b', [...COMMON_LINES, 'y', 'same again']),
@@ -36,7 +36,7 @@ test('a divergence reports the first differing line and the lines before it', as
   });
 });
 
-test('a trace that ends early diverges at its end', async () => {
+test("a run's trace that is a prefix of another's is reported as diverging at its end", async () => {
   expect(await firstDivergence(fileOf('a', COMMON_LINES), fileOf('b', [...COMMON_LINES, 'more']))).toEqual({
     line: 21,
     first: undefined,

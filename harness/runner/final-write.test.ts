@@ -28,7 +28,7 @@ function attemptFinalWrite(
   });
 }
 
-test('a healthy system gets one final write, which uses a function that has succeeded before', async () => {
+test('a healthy system gets one final write to test its recovery, which uses a function that has succeeded before', async () => {
   expect(await attemptFinalWrite(['get', 'delete', 'put'], () => OK)).toEqual({
     invocation: { f: 'put' },
     completion: OK,
@@ -53,6 +53,6 @@ test('a mismatched compare-and-set does not count as the final write if every pu
 test.each([
   ['only reads', ['get', 'list']],
   ['only writes that a working system may decline', ['acquire']],
-])('a workload with %s has no final write', async (_, functions) => {
+])('a workload with %s has no final write to test recovery', async (_, functions) => {
   expect(await attemptFinalWrite(functions, () => ({ type: 'fail', error: 'held' }))).toBeUndefined();
 });

@@ -16,11 +16,11 @@ function dueTimes(count: number, seed?: number): number[] {
   return times;
 }
 
-test('evenly spaced operations are due at a fixed interval', () => {
+test('without jitter, the load generator schedules operations at a fixed interval', () => {
   expect(dueTimes(5)).toEqual([0, 10, 20, 30, 40]);
 });
 
-test('scattered operations keep the rate, include bursts, and have the same times for the same seed', () => {
+test('operations with jittered start times keep the rate, include bursts, and have the same times for the same seed', () => {
   const times = dueTimes(1000, 7);
   const gaps = times.slice(1).map((time, at) => time - times[at]!);
   expect(Math.min(...gaps)).toBeGreaterThanOrEqual(0);
@@ -31,7 +31,7 @@ test('scattered operations keep the rate, include bursts, and have the same time
   expect(dueTimes(1000, 8)).not.toEqual(times);
 });
 
-test('scattered operations go to the client that has waited longest', () => {
+test('with jittered start times, the load generator gives an operation to the client that has been idle longest', () => {
   const generator = workloads['kv']!.generator({ keys: 3, ops: { get: 1 } }, createRandom(1));
   const idle = [0, 1, 2].map((client) => ({ client, process: client }));
   expect(new GeneratedSource(generator, Infinity, createRandom(1)).next(0, idle)).toMatchObject({ by: 0 });

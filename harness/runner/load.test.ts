@@ -251,7 +251,7 @@ test('draining the load waits for pending operations and starts no new ones', as
 
 const put = (at: number, client: number, value: string) => ({ at, client, f: 'put', key: 'k1', value });
 
-test('listed operations are invoked at their times by their clients, whatever their order in the list', async () => {
+test('operations scripted in the plan are invoked at their times by their clients, whatever their order in the list', async () => {
   const operations = [put(250, 2, 'c'), put(0, 1, 'a'), put(100, 0, 'b'), put(100, 2, 'b2')];
   const load = loadOf(completeAfter(10, { type: 'ok' }), {
     clients: 3,
@@ -274,7 +274,7 @@ test('listed operations are invoked at their times by their clients, whatever th
   ]);
 });
 
-test('a listed operation waits only for its own client, which stays usable after an unknown outcome', async () => {
+test('an operation scripted in the plan waits only for its own client, which stays usable after an unknown outcome', async () => {
   const operations = [put(0, 0, 'a'), put(10, 0, 'b'), put(20, 1, 'c'), put(30, 0, 'd')];
   const load = loadOf(completeAfter(100, { type: 'info' }), {
     clients: 2,
@@ -301,7 +301,7 @@ test('a listed operation waits only for its own client, which stays usable after
   ]);
 });
 
-test('listed operations that are still waiting for their client are not invoked after the load ends', async () => {
+test('scripted operations that are still waiting for their client are not invoked after the load ends', async () => {
   const source = new ScriptedSource([put(0, 0, 'a'), put(10, 0, 'b')], [{ f: 'get', key: 'k1' }]);
   const load = loadOf(completeAfter(100, { type: 'ok' }), { clients: 1, source });
   load.start();
@@ -319,7 +319,7 @@ test('listed operations that are still waiting for their client are not invoked 
   ]);
 });
 
-test('a paused load starts nothing, and resumes without a burst, shifting listed times by the pause', async () => {
+test('a paused workload starts nothing, and resumes without a burst, shifting scripted operations by the pause', async () => {
   const load = loadOf(completeAfter(7, { type: 'ok', value: null }), { rate: 100 });
   expect(load.pause(), 'not before it runs').toBe(false);
   load.start();
@@ -340,7 +340,7 @@ test('a paused load starts nothing, and resumes without a burst, shifting listed
   expect(later).toBeLessThanOrEqual(101);
 });
 
-test('listed operations are delayed by the length of the pause', async () => {
+test('operations scripted in the plan are delayed by the length of a workload pause', async () => {
   const operations = [100, 300].map((at) => ({ at, client: 0, f: 'get', key: 'k1' }));
   const load = loadOf(completeAfter(1, { type: 'ok', value: null }), {
     source: new ScriptedSource(operations, []),
@@ -356,7 +356,7 @@ test('listed operations are delayed by the length of the pause', async () => {
   expect(invocationsOf(recordedOps()).map(({ time }) => Math.round(time / 1e6 - start))).toEqual([100, 1300]);
 });
 
-test('draining a paused load ends it, and its final reads still run', async () => {
+test('draining a paused load generator ends it, and its final reads still run', async () => {
   const load = loadOf(completeAfter(5, { type: 'ok', value: null }), { rate: 100 });
   load.start();
   await vi.advanceTimersByTimeAsync(100);

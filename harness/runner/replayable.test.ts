@@ -100,13 +100,13 @@ const planWithOperations = (count: number): string =>
     },
   });
 
-test('a saved plan with thousands of listed operations can be loaded again', { tags: ['deep'] }, () => {
+test('a saved plan with thousands of scripted operations can be loaded again', { tags: ['deep'] }, () => {
   const first = resolvePlan(planWithOperations(3000), 'plan.yaml', { seed: '1' }, catalogue);
   if ('problems' in first) throw new Error(JSON.stringify(first.problems));
   expect(resolvePlan(stringifyPlan(first.plan), 'plan.yaml', {}, catalogue)).toEqual(first);
 });
 
-test('a listed operation without its argument is rejected before the run', () => {
+test('a scripted operation without its argument is rejected before the run', () => {
   const text = `system: { name: raft-kv }
 workload: { name: kv, operations: [{ at: 0s, client: 0, f: put, key: k1 }] }`;
   expect(resolvePlan(text, 'plan.yaml', {}, catalogue)).toMatchObject({
@@ -116,7 +116,7 @@ workload: { name: kv, operations: [{ at: 0s, client: 0, f: put, key: k1 }] }`;
   });
 });
 
-test('a partition with a target and no shape isolates that target', () => {
+test('a network partition with a target node and no specified shape isolates that node', () => {
   const text =
     'system: { name: raft-kv }\nworkload: { name: kv }\nnemesis: [{ fault: partition, target: n1 }]';
   expect(resolvePlan(text, 'plan.yaml', {}, catalogue)).toMatchObject({

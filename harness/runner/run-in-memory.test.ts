@@ -42,7 +42,7 @@ test('the same plan and seed give the same run, and another seed a different one
 });
 
 test(
-  'a run that never reaches a required mark is garbage-collected afterwards',
+  'a run that never reaches a required coverage mark is garbage-collected afterwards',
   { tags: ['deep'] },
   async () => {
     const runs = 12;

@@ -26,7 +26,7 @@ function eventsForStepCounts(counts: readonly number[], stopsAfter = Infinity): 
   return events;
 }
 
-test('the step limit ends the workload once, and the run after half as many steps again', () => {
+test('the simulation step limit ends the workload once, and ends the whole run at 1.5 times the limit', () => {
   expect(eventsForStepCounts([999, 1000, 1499, 1500, 9000])).toEqual([
     '1000: limit',
     '1500: step-limit',
@@ -34,10 +34,10 @@ test('the step limit ends the workload once, and the run after half as many step
   ]);
 });
 
-test('a run that passes the step limit by far still gets steps for its final operations', () => {
+test('a run that far exceeds the simulation step limit still gets steps for its final operations', () => {
   expect(eventsForStepCounts([5000, 5400])).toEqual(['5000: limit']);
 });
 
-test('the step limit has no effect after the watch has stopped', () => {
+test('the simulation step limit is not enforced after its monitor has been stopped', () => {
   expect(eventsForStepCounts([500, 2000, 9000], 500)).toEqual([]);
 });

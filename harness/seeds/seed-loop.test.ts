@@ -68,7 +68,7 @@ test('a known finding stops neither the campaign nor its test', async () => {
   });
 });
 
-test('unknown runs stop the seed loop only when no other verdict is possible any more', async () => {
+test('a multi-seed campaign stops for inconclusive runs only when its overall verdict can no longer change', async () => {
   const firstSeeds =
     (count: number) =>
     ({ seed }: TestCase) =>
@@ -78,7 +78,7 @@ test('unknown runs stop the seed loop only when no other verdict is possible any
   expect(await runSeedLoop(firstSeeds(1000), { seeds: 1000 })).toMatchObject({ runs: 10 });
 });
 
-test('for any mix of results, a valid verdict means that every finding is known and enough runs were conclusive', async () => {
+test("a multi-seed campaign's valid verdict always means that every finding is known and enough runs were conclusive", async () => {
   const status = fc.constantFrom<SeedRun['status']>(
     'passed',
     'passed',
@@ -109,7 +109,7 @@ test('for any mix of results, a valid verdict means that every finding is known 
   );
 });
 
-test('an error in the engine rejects the promise of the seed loop', async () => {
+test('a multi-seed campaign rejects its promise if the engine that runs the tests throws', async () => {
   await expect(
     runSeedLoop(() => {
       throw new Error('the tracer failed');

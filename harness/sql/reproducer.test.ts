@@ -45,7 +45,7 @@ function toyServer(): Server {
   return { dialect: postgres, connect };
 }
 
-test('a script continues past a blocked statement, whose session resumes before the next step', async () => {
+test('an SQL script continues past a blocked statement, whose session resumes before the next step', async () => {
   const lines = ['T1 lock', 'T2 lock', 'T2 append x 2', 'T2 commit', 'T3 read x', 'T1 commit', 'T3 read x'];
   const played = await playScript(
     toyServer(),
@@ -109,7 +109,7 @@ test('an SQL reproducer keeps only the statements that the anomaly needs', async
   ]);
 });
 
-test('there is no reproducer if no order within the recorded times shows the anomaly', async () => {
+test('there is no SQL reproducer if no order within the recorded times shows the anomaly', async () => {
   const result = await reproducerOf(
     recordedTransaction(READER_STEPS, [10, 12, 14, 16]),
     recordedTransaction(WRITER_STEPS, [20, 22, 24]),

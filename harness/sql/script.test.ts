@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { isolationSpec, meetsExpectation, parseScript, scriptLines } from './script.ts';
 
-test('a session comment applies to all statements on its line, and its expected result to the last one', () => {
+test('a session comment in an SQL script applies to all statements on its line, and its expected result to the last one', () => {
   const source = [
     '\uFEFF-- A comment about T1; not a statement.',
     'create table t (v text);',
@@ -45,7 +45,7 @@ test.each(
   ]
     .map((comment) => ` -- ${comment}`)
     .concat(' /* T2 */', ' # T2', ' // T2', ' — T2', ' --> (1)'),
-)('the malformed session comment%s is reported with its line number', (comment) => {
+)("an SQL script's malformed session comment%s is reported with its line number", (comment) => {
   expect(() => parseScript(`select 'a\nb'; -- T1\nselect 1;${comment}\n`)).toThrow(
     /^line 3: .*"-- T1 → RESULT"/,
   );
@@ -58,7 +58,7 @@ test.each(['-- T2', '-- T2 → (1)', '-- → (1)'])(
   },
 );
 
-test('ordinary comment text is accepted after a session name or on its own line', () => {
+test('an SQL script accepts ordinary comment text after a session name or on its own line', () => {
   const source = `-- T1 reads -> T2 writes\n-- s1 is a name\nselect a->'b' - 1; -- T1. Shows 1 => 10\nselect 2; -- T2, BLOCKS\nselect 3; -- either`;
   expect(parseScript(source).map(({ session }) => session)).toEqual(['T1', 'T2', undefined]);
 });
@@ -68,7 +68,7 @@ test.each([
   ['1 row', 'waits, then 1 row', false],
   ['waits, then error 40001: new text', 'waits, then error 40001: old text', true],
   ['(1)', '(2)', false],
-])('matching the result "%s" against the expectation "%s" gives %s', (actual, expected, isMet) => {
+])('matching the SQL result "%s" against the expectation "%s" gives %s', (actual, expected, isMet) => {
   expect(meetsExpectation(actual, expected)).toBe(isMet);
 });
 
@@ -78,7 +78,7 @@ const STEPS = [
   { text: 'b', session: 'T1', expected: '(1,2)' },
 ];
 
-test('a printed script parses to the same steps', () => {
+test('a printed SQL script parses to the same steps', () => {
   expect(parseScript(scriptLines(STEPS).join('\n'))).toEqual(STEPS);
 });
 
@@ -88,7 +88,7 @@ test('the generated isolation test specification has one permutation, in the ord
   );
 });
 
-test('no-break spaces separate words, except inside a quoted string', () => {
+test('no-break spaces separate words in an SQL script, except inside a quoted string', () => {
   expect(parseScript("select\u00a0'a\u00a0b';\u00a0--\u00a0T1\u00a0→\u00a0no\u00a0rows")).toEqual([
     { text: "select 'a\u00a0b'", session: 'T1', expected: 'no rows' },
   ]);

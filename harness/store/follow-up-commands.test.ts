@@ -70,12 +70,12 @@ test.each([
   ' -n',
   '\necho hello',
   " -n '\u001b[201~'",
-])('a stored command with the unsafe suffix %j is not suggested', (ending) => {
+])('a follow-up command stored in a run folder with the unsafe suffix %j is not suggested', (ending) => {
   const folder = createFinishedRun('run');
   expect(followUpCommands(folder, [`faultline replay ${relativePath(folder.path)}${ending}`])).toEqual([]);
 });
 
-test('only stored commands with a known subcommand are suggested, and their values stay quoted', () => {
+test('only stored follow-up commands with a known subcommand are suggested, and their values stay quoted', () => {
   const folder = createFinishedRun('run');
   const command = `faultline run ${relativePath(folder.plan)} --set 'name=it'\\''s; $x' --seed 7`;
   expect(followUpCommands(folder, [command, `faultline init ${relativePath(folder.path)}`])).toEqual([

@@ -112,7 +112,7 @@ test.each([
   },
 );
 
-test('an earlier increase of the failure probability is reported separately from the interval that makes it certain', async () => {
+test('`why` reports an earlier rise in failure probability separately from the interval in which failure becomes certain', async () => {
   const { timeline } = await analyzeModel({ chance: (_, kept) => (kept > 700 ? 1 : kept > 200 ? 0.6 : 0) });
   const contains = (at: number) => (span: { from: { at: number }; to: { at: number } }) =>
     span.from.at <= at && at < span.to.at;
@@ -133,7 +133,7 @@ test('`why` reports no timeline if branched runs do not repeat their prefix', as
   expect(notes).toEqual([expect.stringContaining('did not repeat its prefix')]);
 });
 
-test('`why` calls a factor necessary only if no run fails without it', async () => {
+test('`why` calls a causal factor necessary only if no run fails without it', async () => {
   const chance = (parts: readonly string[]): number => (parts.includes('a') && parts.includes('c') ? 0.5 : 0);
   expect(conclusionsOf(await analyzeModel({ parts: ['a', 'b', 'c'], chance }))).toEqual({
     a: 'necessary',
@@ -142,13 +142,13 @@ test('`why` calls a factor necessary only if no run fails without it', async () 
   });
 });
 
-test('a factor is necessary even if one run of each pair is undecided', async () => {
+test('`why` still finds a causal factor necessary if one run of each compared pair is inconclusive', async () => {
   const isUndecided = ({ parts, branches }: Case): boolean => (branches?.[0]?.seed ?? 0) % 2 === parts.length;
   const why = await analyzeModel({ parts: ['a'], chance: (parts) => parts.length, isUndecided });
   expect(conclusionsOf(why)).toEqual({ a: 'necessary' });
 });
 
-test('`why` leaves a factor undecided if removing it only changes the schedule', async () => {
+test('`why` leaves a causal factor undecided if removing it only changes the schedule', async () => {
   const chance = (_: unknown, kept: number): number => (kept > 100 ? 1 : 0);
   const why = await analyzeModel({ parts: ['a'], partsAt: 500, disturbs: 0, isCheap: false, chance });
   expect(conclusionsOf(why)).toEqual({ a: 'undecided' });

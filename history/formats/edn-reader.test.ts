@@ -96,7 +96,7 @@ test('the EDN reader returns correct values for thousands of distinct keywords a
   for (const _ of ['first', 'again']) expect(exactJson(read(text))).toEqual(expected);
 });
 
-test('arbitrary text is parsed or rejected without hanging', () => {
+test('the EDN reader parses or rejects arbitrary text without hanging', () => {
   const piece = fc.constantFrom(...'[](){}"\\#_^:;,/.-+0123456789aeNMnil \n', '#{', '#_', '##', '#:a{');
   fc.assert(
     fc.property(fc.array(piece, { maxLength: 40 }), fc.boolean(), (pieces, final) => {

@@ -109,7 +109,7 @@ describe('each format is detected', () => {
     }
   });
 
-  test('indices and times are taken from the history if it has them', async () => {
+  test("the history reader keeps the file's own op indices and times if it has them", async () => {
     const { ops } = await read(EDN_SAMPLE);
     expect(ops.map(({ index, time }) => [index, time])).toEqual([
       [0, 10],
@@ -196,12 +196,12 @@ test('a CSV table is read despite leading comments, mixed line endings and sprea
 describe('keys', () => {
   const tuples = `[{:process 0 :type :invoke :f :write :value #jepsen.independent.Tuple{:key 1, :value 5}}
     {:process 1 :type :invoke :f :write :value #clojure.lang.MapEntry ["1" 6]}]`;
-  test('tagged tuples are read as keys, and a number differs from its string', async () => {
+  test('tagged tuples in an EDN history are read as key and value, and a number differs from its string', async () => {
     expect((await read(tuples)).ops.map(formatOp)).toEqual(['0 invoke write 1 5', '1 invoke write "1" 6']);
   });
 
   const pairs = `{:process 0 :type :invoke :f :read :value [a nil]}\n{:process 0 :type :ok :f :read :value [a [1 2]]}`;
-  test('two-element values are read as key and value if the option asks for it', async () => {
+  test('two-element values in a history are read as key and value if the option asks for it', async () => {
     const { ops } = await read(pairs, { key: { from: 'value' } });
     expect(ops.map(({ key, value }) => [key, value])).toEqual([
       ['a', undefined],
@@ -211,7 +211,7 @@ describe('keys', () => {
     await expect(wrong).rejects.toThrow(/history:2:1: expected a value \[key value\]/);
   });
 
-  test('the key can be taken from a differently named member, or ignored, in each format', async () => {
+  test("an op's key can be taken from a differently named field, or ignored, in each format", async () => {
     const shard = { from: 'member', name: 'shard' } as const;
     const edn = await read('[{:process 0 :type :invoke :f :get :key 1 :shard "s"}]', { key: shard });
     expect(edn.ops.map(({ key }) => key)).toEqual(['s']);
@@ -381,7 +381,7 @@ describe('printed histories round-trip', () => {
     );
   });
 
-  test('numeric and string keys stay distinct with either parser', async () => {
+  test('numeric and string keys stay distinct with the fast and the full history parser', async () => {
     const key = fc.constantFrom<Json>(1, '1', 2, '2', 'a', 1.5, ':a', { '#keyword': 'a' });
     const line = fc.record({ key, isPlain: fc.boolean() });
     await fc.assert(
@@ -400,7 +400,7 @@ describe('printed histories round-trip', () => {
     );
   });
 
-  test('the fast and the full parser agree on members in any order, with or without spaces', async () => {
+  test('the fast and the full history parser agree on JSON members in any order, with or without spaces', async () => {
     const name = fc.constantFrom('read', 'get', ':get', ' put', '7', 'é', 'a rather long name');
     const scalar = fc.constantFrom<Json>(
       null,
@@ -452,7 +452,7 @@ describe('printed histories round-trip', () => {
     );
   });
 
-  test('numeric keys can be mixed with string keys', async () => {
+  test('a history can mix numeric keys with string keys', async () => {
     const keys = [1, 'a', 1, 'b'];
     const lines = keys.map((key, index) =>
       JSON.stringify({ index, time: index, process: index, type: 'invoke', f: 'read', key }),
@@ -468,7 +468,7 @@ describe('printed histories round-trip', () => {
     await expect(read(`${lines[0]!}${rest}\n${lines[1]!}\n`)).rejects.toThrow(':1:');
   });
 
-  test('the fast parser accepts no line that JSON rejects', () => {
+  test('the fast history parser accepts no line that JSON rejects', () => {
     const good = JSON.stringify({
       index: 10,
       time: 12345678901,
@@ -503,7 +503,7 @@ describe('printed histories round-trip', () => {
   });
 });
 
-test('arbitrary bytes are read or rejected without a crash', async () => {
+test('the history reader reads or rejects arbitrary bytes without a crash', async () => {
   const starts = [EDN_SAMPLE, JEPSEN_LOG_SAMPLE, PORCUPINE_SAMPLE, JSONL_SAMPLE];
   await fc.assert(
     fc.asyncProperty(

@@ -39,19 +39,19 @@ test.each([
   expect(filePattern(pattern)(path)).toBe(expected);
 });
 
-test('a moment triggers once, at the nth matching file operation', () => {
+test('a fault trigger fires once, at the nth matching file operation', () => {
   const operations = ['sync a.wal', 'write a.wal', 'sync db', 'sync b.wal', 'sync b.wal'];
   expect(matchingIndexes({ operation: 'sync', file: '*.wal', nth: 2 }, operations)).toEqual([3]);
   expect(matchingIndexes({ operation: 'sync', file: '*.wal', nth: 4 }, operations)).toEqual([]);
 });
 
-test('a rename matches by either name, unless a destination is given', () => {
+test('a fault trigger on a file rename matches the old or the new name, unless a destination is given', () => {
   const operations = ['rename tmp to 1.snap', 'rename 1.snap to db'];
   expect(matchingIndexes({ operation: 'rename', file: '*.snap' }, operations)).toEqual([0]);
   expect(matchingIndexes({ operation: 'rename', file: '*.snap', to: '*' }, operations)).toEqual([1]);
 });
 
-test('`following` requires the immediately preceding operations and ignores writes', () => {
+test('a fault trigger with `following` requires those file operations immediately before it, ignoring writes', () => {
   const operations = ['sync b', 'create c', 'sync a', 'remove x', 'sync b', 'create c'];
   const moment = { operation: 'create', following: ['sync a', 'sync b'] } as const;
   expect(matchingIndexes(moment, operations)).toEqual([]);

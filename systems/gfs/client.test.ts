@@ -120,12 +120,12 @@ describe.each<[string, Script, Invocation, Completion]>([
     { type: 'fail', error: 'bad-request' },
   ],
 ])('%s', (_, script, invocation, completion) => {
-  test(`the client reports the outcome ${completion.type}`, () => {
+  test(`the GFS client reports the outcome ${completion.type}`, () => {
     expect(runScript(script, invocation).completion).toEqual(completion);
   });
 });
 
-test('a retry sends the same request again after a delay', () => {
+test('the GFS client retries by sending the same request again after a delay', () => {
   const { asked } = runScript(
     [LOCATION_RESPONSE, PUSH_RESPONSE, NO_RESPONSE, LOCATION_RESPONSE, PUSH_RESPONSE, OK_RESPONSE],
     WRITE,
@@ -139,7 +139,7 @@ test('a retry sends the same request again after a delay', () => {
   ]);
 });
 
-test('closing the client completes each pending operation exactly once', () => {
+test('closing the GFS client completes each pending operation exactly once', () => {
   const queue = new EventQueue();
   const timeline = new VirtualTimeline(queue);
   const env: ClientEnv = {

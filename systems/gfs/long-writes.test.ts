@@ -20,7 +20,7 @@ const OPTIONS = {
 const SEEDS = Array.from({ length: caseCount(12, 1) }, (_, before) => before + 1);
 
 test.each(SEEDS)(
-  'long writes stay correct under message loss and chunkserver crashes (seed %i)',
+  'long GFS writes stay correct under message loss and chunkserver crashes (seed %i)',
   { tags: ['drawn'] },
   (seed) => {
     const cluster = startedCluster({

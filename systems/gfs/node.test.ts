@@ -43,7 +43,7 @@ test('reads and writes across a chunk boundary are split and joined', () => {
   expect(runOperation(cluster, 'stat', '/a')).toMatchObject({ value: { length: 600 } });
 });
 
-test('a record that does not fit is written to the next chunk, after padding', () => {
+test('a GFS record that does not fit in its chunk is written to the next chunk, after padding', () => {
   const cluster = startedCluster({ options: { chunkSize: 128 } });
   const records = ['a', 'b', 'c', 'd'].map((letter) => letter.repeat(32));
   const offsets = records.map(
@@ -57,7 +57,7 @@ test('a record that does not fit is written to the next chunk, after padding', (
   expect(cluster.marks['chunk-padded']).toBe(1);
 });
 
-test('a snapshot keeps the earlier content, and writes to either file do not affect the other', () => {
+test('a GFS snapshot keeps the earlier content, and writes to either file do not affect the other', () => {
   const cluster = startedCluster();
   runOperation(cluster, 'write', '/a', { offset: 0, data: 'before', create: true });
   expect(runOperation(cluster, 'snapshot', '/a', '/b')).toMatchObject({ type: 'ok' });
@@ -98,7 +98,7 @@ describe('a write that is longer than a mutation', () => {
   const options = { chunkSize: 4_194_304, compactAfter: 16_777_216 };
   const data = textOfLength(2_700_000);
 
-  test('a long write is pushed to the replicas before the primary orders it, and is read back unchanged', () => {
+  test('a long GFS write is pushed to the replicas before the primary orders it, and is read back unchanged', () => {
     const cluster = startedCluster({ options });
     const pushes: string[] = [];
     cluster.onArriving = ({ parcel }) => {
@@ -129,7 +129,7 @@ describe('a write that is longer than a mutation', () => {
     expect(read.value === `\0\0\0\0\0${data}`).toBe(true);
   });
 
-  test('a long write succeeds even if the push buffer is too small for it', () => {
+  test('a long GFS write succeeds even if the push buffer is too small for it', () => {
     const cluster = startedCluster({ options: { ...options, pushBuffer: 1_500_000 } });
     expect(runOperation(cluster, 'write', '/a', { offset: 5, data, create: true })).toMatchObject({
       type: 'ok',
@@ -139,7 +139,7 @@ describe('a write that is longer than a mutation', () => {
     expect(read.value === data).toBe(true);
   });
 
-  test('a long write survives a crash of all nodes', () => {
+  test('a long GFS write survives a crash of all nodes', () => {
     const cluster = startedCluster({ options });
     runOperation(cluster, 'write', '/a', { offset: 0, data, create: true });
     for (const id of cluster.nodes) cluster.crashNow(id, () => ({ operations: 0, torn: 0 }));
@@ -149,7 +149,7 @@ describe('a write that is longer than a mutation', () => {
   });
 });
 
-test('mutations in flight per chunk are bounded, and concurrent long writes all succeed', () => {
+test('GFS mutations in flight per chunk are bounded, and concurrent long writes all succeed', () => {
   const cluster = startedCluster({ options: { chunkSize: 8_388_608, compactAfter: 16_777_216 } });
   runOperation(cluster, 'create', '/a');
   const size = 2_000_000;

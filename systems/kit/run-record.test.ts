@@ -3,7 +3,7 @@ import type { Json } from '../contract.ts';
 import { encodeJson } from './json-records.ts';
 import { encodeEntriesRecord } from './run-record.ts';
 
-test('the record cache reuses the encoding of an identical batch of entries, and never that of a different one', () => {
+test('the log record cache reuses the encoding of an identical batch of entries, and never that of a different one', () => {
   const runs: readonly (readonly Json[])[] = [
     [[1, ['put', 1, 'a']]],
     [[1, ['put', 1, 'b']]],

@@ -106,12 +106,12 @@ describe.each<[string, Script, Completion]>([
     { type: 'fail', error: 'bad-request', node: 'n1' },
   ],
 ])('%s', (_, script, completion) => {
-  test(`the client reports the outcome ${completion.type}`, () => {
+  test(`the session client reports the outcome ${completion.type}`, () => {
     expect(runScript(script).completion).toEqual(completion);
   });
 });
 
-test('a retry sends an identical request', () => {
+test('the session client retries with an identical request', () => {
   const { asked } = runScript([SESSION_RESPONSE, NO_RESPONSE, NO_RESPONSE, OK_RESPONSE]);
   const body = { f: 'append', session: 7, seq: 1, key: 'x', value: 'a' };
   expect(asked).toEqual([
@@ -122,7 +122,7 @@ test('a retry sends an identical request', () => {
   ]);
 });
 
-test('a read needs no session and returns the value that it found', () => {
+test('the session client reads without opening a session, and returns the value that it found', () => {
   const { completion, asked } = runScript([{ ok: 'a' }], { f: 'get', key: 'x' });
   expect(asked).toEqual([{ node: 'n1', body: { f: 'get', key: 'x' } }]);
   expect(completion).toEqual({ type: 'ok', value: 'a', node: 'n1' });

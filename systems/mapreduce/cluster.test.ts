@@ -20,7 +20,7 @@ function expectCorrectOutput(cluster: Cluster, key = 'j', job: Json = JOB): void
 
 const WORD_COUNT_JOB = { kind: 'word-count', reducers: 2, texts: ['a b a\n', 'b a\n'] };
 
-test('a job runs, and its output is returned and can be read', () => {
+test('a MapReduce job runs, and its output is returned and can be read', () => {
   const cluster = startJobs();
   const { type, value, node } = runUntilComplete(
     cluster,
@@ -37,7 +37,7 @@ test('a job runs, and its output is returned and can be read', () => {
   expectCorrectOutput(cluster, 'j', WORD_COUNT_JOB);
 });
 
-test('the output of a job that was never run is null', () => {
+test('the output of a MapReduce job that was never run is null', () => {
   const cluster = startJobs();
   expect(runUntilComplete(cluster, beginOperation(cluster, 'output', 'nobody'))).toEqual({
     type: 'ok',
@@ -46,7 +46,7 @@ test('the output of a job that was never run is null', () => {
   });
 });
 
-test('several concurrent jobs of every kind complete', () => {
+test('several concurrent MapReduce jobs of every kind complete', () => {
   const cluster = startJobs();
   const kinds: Json[] = [{ kind: 'word-count' }, { kind: 'inverted-index' }, { kind: 'grep', pattern: 'ka' }];
   const jobs = kinds.map((kind) => ({ ...(JOB as object), ...(kind as object) }) as Json);
@@ -55,7 +55,7 @@ test('several concurrent jobs of every kind complete', () => {
   for (const [at, job] of jobs.entries()) expectCorrectOutput(cluster, `j${at}`, job);
 });
 
-test('a job that is submitted repeatedly runs only once', () => {
+test('a MapReduce job that is submitted repeatedly runs only once', () => {
   const cluster = startJobs();
   const asked = [beginOperation(cluster, 'run', 'j', JOB), beginOperation(cluster, 'run', 'j', JOB)];
   const first = asked.map((one) => runUntilComplete(cluster, one).value);
@@ -65,7 +65,7 @@ test('a job that is submitted repeatedly runs only once', () => {
   expect(cluster.marks['reduce-done']).toBe(3);
 });
 
-test('a different job with the same ID is rejected', () => {
+test('a MapReduce job that reuses the ID of a different job is rejected', () => {
   const cluster = startJobs();
   runUntilComplete(cluster, beginOperation(cluster, 'run', 'j', JOB));
   expect(runUntilComplete(cluster, beginOperation(cluster, 'run', 'j', WORD_COUNT_JOB))).toMatchObject({
@@ -74,7 +74,7 @@ test('a different job with the same ID is rejected', () => {
   });
 });
 
-test('an invalid job is rejected', () => {
+test('an invalid MapReduce job is rejected', () => {
   const cluster = startJobs();
   const { type, error } = runUntilComplete(cluster, beginOperation(cluster, 'run', 'j', { kind: 'sort' }));
   expect([type, error]).toEqual(['fail', 'bad-request']);
@@ -92,7 +92,7 @@ describe('a worker', () => {
     expectCorrectOutput(cluster);
   });
 
-  test('a worker that restarts without its files reports their loss', () => {
+  test('a MapReduce worker that restarts without its files reports their loss', () => {
     const cluster = startJobs();
     const job = beginOperation(cluster, 'run', 'j', JOB);
     runUntilMark(cluster, 'map-done', 6);
@@ -131,7 +131,7 @@ describe('a worker', () => {
     expectCorrectOutput(cluster);
   });
 
-  test('a slow worker gets a backup task, and its late result is ignored', () => {
+  test('a slow MapReduce worker gets a backup task, and its late result is ignored', () => {
     const cluster = startJobs({ options: { workerTimeout: 60_000 } });
     const job = beginOperation(cluster, 'run', 'j', JOB);
     runUntilMark(cluster, 'map-done', 6);
@@ -145,7 +145,7 @@ describe('a worker', () => {
     expectCorrectOutput(cluster);
   });
 
-  test('a worker deletes the files of a finished job', () => {
+  test('a MapReduce worker deletes the files of a finished job', () => {
     const cluster = startJobs();
     runUntilComplete(cluster, beginOperation(cluster, 'run', 'j', JOB));
     cluster.queue.run(200);
@@ -171,7 +171,7 @@ describe('the coordinator', () => {
     expectCorrectOutput(cluster);
   });
 
-  test('a coordinator that restarts lets workers finish their running tasks', () => {
+  test('a MapReduce coordinator that restarts lets workers finish their running tasks', () => {
     const cluster = startJobs();
     const job = beginOperation(cluster, 'run', 'j', JOB);
     runUntilMark(cluster, 'map-done', 1);
@@ -201,7 +201,7 @@ describe('the coordinator', () => {
     ).toHaveLength(1);
   });
 
-  test('the coordinator discards an incomplete last record of its log', () => {
+  test('the MapReduce coordinator discards an incomplete last record of its log', () => {
     const cluster = startJobs();
     runUntilComplete(cluster, beginOperation(cluster, 'run', 'j', JOB));
     cluster.getNode('n1').disk.append('log-0', new Uint8Array(30));
@@ -214,20 +214,23 @@ describe('the coordinator', () => {
     expectCorrectOutput(cluster);
   });
 
-  test.each(['log-0', 'out'])('a coordinator with damage in %s does not serve requests', (prefix) => {
-    const cluster = startJobs();
-    runUntilComplete(cluster, beginOperation(cluster, 'run', 'j', JOB));
-    cluster.crashNow('n1', loseAll);
-    const { disk } = cluster.getNode('n1');
-    const file = disk.list().find((name) => name.startsWith(prefix))!;
-    disk.flipBit(file, 20, 3);
-    cluster.getNode('n1').start();
-    beginOperation(cluster, 'output', 'j');
-    cluster.queue.run(100);
-    expect(cluster.halted('n1')).toBe(`${file}: damaged record at byte 0`);
-  });
+  test.each(['log-0', 'out'])(
+    'a MapReduce coordinator with damage in %s does not serve requests',
+    (prefix) => {
+      const cluster = startJobs();
+      runUntilComplete(cluster, beginOperation(cluster, 'run', 'j', JOB));
+      cluster.crashNow('n1', loseAll);
+      const { disk } = cluster.getNode('n1');
+      const file = disk.list().find((name) => name.startsWith(prefix))!;
+      disk.flipBit(file, 20, 3);
+      cluster.getNode('n1').start();
+      beginOperation(cluster, 'output', 'j');
+      cluster.queue.run(100);
+      expect(cluster.halted('n1')).toBe(`${file}: damaged record at byte 0`);
+    },
+  );
 
-  test('the coordinator halts if its disk fails', async () => {
+  test('the MapReduce coordinator halts if its disk fails', async () => {
     const cluster = startJobs();
     await cluster.trouble('n1', { kind: 'fail' });
     beginOperation(cluster, 'run', 'j', JOB);
@@ -239,7 +242,7 @@ describe('the coordinator', () => {
 describe('a user module', () => {
   const job: Json = { ...(JOB as object), kind: 'module' } as Json;
 
-  test('a job with a user module runs like a built-in job', () => {
+  test('a MapReduce job with a user module runs like a built-in job', () => {
     addModule('lengths', {
       map: (line: string, _split: number, _number: number, emit: (key: string, value: Json) => void) => {
         for (const word of line.split(' ')) emit(String(word.length), word);

@@ -65,7 +65,7 @@ describe('no violation', () => {
         ['n2', { served: [2], digests: [[1, 4, 11]] }],
       ],
     ],
-  ])('the invariants hold for %s', (_, looks) => {
+  ])('the primary-backup invariants hold for %s', (_, looks) => {
     expect(violatedInvariants(looks).flat()).toEqual([]);
   });
 });
@@ -80,7 +80,7 @@ test('two primaries in one epoch are a violation once the second reports it', ()
   ).toEqual([[], [], ['one-primary-an-epoch']]);
 });
 
-test('different states at the same log position are a violation', () => {
+test('two replicas with different states at the same log position violate a primary-backup invariant', () => {
   expect(
     violatedInvariants([
       [

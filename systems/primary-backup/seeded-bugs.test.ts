@@ -53,9 +53,12 @@ test.each(Object.keys(bugs) as Bug[])('fuzzing finds the seeded bug %s', { timeo
   expect(found.byClients + found.byPromises, `${bug}: runs in which it was seen`).toBeGreaterThan(0);
 });
 
-test.each(Object.keys(bugs) as Bug[])('the runs that find %s pass without the bug', (bug) => {
-  for (let seed = 0; seed < 3; seed++) {
-    const { broken, violations, halted } = fuzz({ seed: `bug ${seed}`, ...plans[bug] });
-    expect({ broken, violations, halted }).toEqual({ broken: [], violations: [], halted: [] });
-  }
-});
+test.each(Object.keys(bugs) as Bug[])(
+  'the runs that find the seeded bug %s pass when it is disabled',
+  (bug) => {
+    for (let seed = 0; seed < 3; seed++) {
+      const { broken, violations, halted } = fuzz({ seed: `bug ${seed}`, ...plans[bug] });
+      expect({ broken, violations, halted }).toEqual({ broken: [], violations: [], halted: [] });
+    }
+  },
+);

@@ -10,7 +10,7 @@ function chainOf(upTo: number, change: (index: number) => Entry = entry): Commit
   return chain;
 }
 
-test('equal logs have equal hashes, and one different entry changes all later hashes', () => {
+test('equal Raft logs have equal hashes, and one different entry changes all later hashes', () => {
   const [one, same] = [chainOf(40), chainOf(40)];
   expect(same.claims).toEqual(one.claims);
   for (const other of [7, 16, 17]) {
@@ -23,7 +23,7 @@ test('equal logs have equal hashes, and one different entry changes all later ha
   }
 });
 
-test('the hash of one entry differs from that of two entries or none', () => {
+test('the hash of one Raft log entry differs from that of two entries or none', () => {
   const noOp: Entry = [1, null];
   const hashes = [[noOp], [noOp, noOp], [noOp, entry(2)], [entry(2), noOp]].map((entries) => {
     const chain = new CommitChain();
@@ -33,7 +33,7 @@ test('the hash of one entry differs from that of two entries or none', () => {
   expect(new Set(hashes).size).toBe(hashes.length);
 });
 
-test('the chain of commit hashes reports its position, a few recent hashes and a few older ones', () => {
+test("a Raft node's hash chain of committed entries reports its position, a few recent hashes and a few older ones", () => {
   const indices = chainOf(2000).claims.map(([index]) => index);
   expect(indices).toEqual([
     1888, 1904, 1920, 1936, 1952, 1968, 1984, 2000, 256, 512, 768, 1024, 1280, 1536, 1792, 2000,
@@ -41,7 +41,7 @@ test('the chain of commit hashes reports its position, a few recent hashes and a
   expect(new CommitChain().claims).toEqual([]);
 });
 
-test('continuing from a snapshot gives the same hashes as the full log', () => {
+test("continuing the Raft log's hash chain from a snapshot gives the same hashes as the full log", () => {
   const whole = chainOf(100);
   const resumed = new CommitChain();
   const half = chainOf(50);

@@ -70,7 +70,7 @@ describe('no violation', () => {
         ['n3', { led: ['x', null], committed: [[1, 2], ['a', 'b', 'c'], 7] }],
       ],
     ],
-  ])('the invariants hold for %s', (_, looks) => {
+  ])('the Raft invariants hold for %s', (_, looks) => {
     expect(violatedInvariants(looks).flat()).toEqual([]);
   });
 });
@@ -119,7 +119,7 @@ describe('violations', () => {
       ],
       ['logs-match', 'committed-entries-survive'],
     ],
-  ])('the invariants detect %s', (_, looks, names) => {
+  ])('the Raft invariants detect %s', (_, looks, names) => {
     const found = violatedInvariants(looks);
     expect(found.slice(0, -1).flat()).toEqual([]);
     expect(found.at(-1)).toEqual(names);
@@ -142,7 +142,7 @@ describe('violations', () => {
   });
 });
 
-test('only pairs of statuses from different nodes are counted as comparisons', () => {
+test('the Raft invariants count only pairs of statuses from different nodes as comparisons', () => {
   const [, match, stays] = invariants.map((make) => make());
   for (const invariant of [match!, stays!]) {
     invariant.observe(sample(['n1', { committed: [COMMITTED_ENTRY] }], 0));

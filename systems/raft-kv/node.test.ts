@@ -104,7 +104,7 @@ test.each<[string, Json]>([
     'a value of more than 256 Ki characters',
     { f: 'put', session: 2, seq: 1, key: 'x', value: 'v'.repeat(262_145) },
   ],
-])('a request with %s is refused', (_, body) => {
+])('a Raft node refuses a request with %s', (_, body) => {
   expect(requestFromLeader(clusterOf(1), body)).toMatchObject({ refused: 'bad-request' });
 });
 
@@ -181,7 +181,7 @@ test('a node halts if its disk fails', () => {
   expect(requestFromLeader(cluster, { f: 'register' })).toHaveProperty('ok');
 });
 
-test('every node evicts the same least recently used session', () => {
+test('every Raft node evicts the same least recently used client session', () => {
   const cluster = clusterOf(3, { maxSessions: 2 });
   const sessions = [1, 2].map(() => (requestFromLeader(cluster, { f: 'register' }) as { ok: number }).ok);
   const put = (session: number, seq: number): Message | undefined =>

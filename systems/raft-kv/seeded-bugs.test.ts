@@ -124,9 +124,12 @@ test.each(Object.keys(bugs) as Bug[])('fuzzing finds the seeded bug %s', { timeo
   expect(found.byClients, `${bug}: runs in which clients saw it, of ${runs}`).toBeGreaterThan(0);
 });
 
-test.each(Object.keys(bugs) as Bug[])('the runs that find %s pass without the bug', (bug) => {
-  for (let seed = 0; seed < 5; seed++) {
-    const { broken, violations, halted } = fuzz({ seed: `bug ${seed}`, ...plans[bug] });
-    expect({ broken, violations, halted }).toEqual({ broken: [], violations: [], halted: [] });
-  }
-});
+test.each(Object.keys(bugs) as Bug[])(
+  'the runs that find the seeded bug %s pass when it is disabled',
+  (bug) => {
+    for (let seed = 0; seed < 5; seed++) {
+      const { broken, violations, halted } = fuzz({ seed: `bug ${seed}`, ...plans[bug] });
+      expect({ broken, violations, halted }).toEqual({ broken: [], violations: [], halted: [] });
+    }
+  },
+);

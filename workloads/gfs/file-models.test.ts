@@ -160,7 +160,7 @@ function describeModel<S>(
       expect(counts.invalid).toBeGreaterThan(30);
     });
 
-    test('the model rejects unknown operations', () => {
+    test('the file system model rejects unknown operations', () => {
       expect(() => model().step(model().init(), { f: 'fly' }, undefined)).toThrow('no');
     });
   });
@@ -307,7 +307,7 @@ const cases: readonly [name: string, model: Model, history: string, verdict: str
   ],
 ];
 
-test.each(cases)('the model gives the expected verdict: %s', async (_, model, text, verdict) => {
+test.each(cases)('the file system model gives the expected verdict: %s', async (_, model, text, verdict) => {
   expect(await verdictOf(model, ops(text)), text).toBe(verdict);
 });
 

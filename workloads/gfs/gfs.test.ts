@@ -156,12 +156,12 @@ describe.each(gfsWorkloads)('$name', (workload) => {
     expect(run(1)).not.toEqual(run(2));
   });
 
-  test('a client with the required operations supports every generated one', () => {
+  test("a client that has a GFS workload's required operations supports every operation that it generates", () => {
     const generator = workload.generator({ keys: 3, ops: workload.functions }, randomOf(7));
     for (let i = 0; i < 500; i++) expect(workload.needs).toContain(workload.toClient(generator.next(0)).f);
   });
 
-  test('weights are respected, and operations without one are never invoked', () => {
+  test('a GFS workload respects operation weights, and never invokes an operation without a weight', () => {
     const [first, second] = Object.keys(workload.functions) as [string, string];
     const generator = workload.generator({ keys: 2, ops: { [first]: 3, [second]: 1 } }, randomOf(5));
     const drawn = Array.from({ length: 4000 }, () => generator.next(0).f);
@@ -169,14 +169,14 @@ describe.each(gfsWorkloads)('$name', (workload) => {
     expect(Math.abs(drawn.filter((f) => f === first).length / 4000 - 0.75)).toBeLessThan(0.04);
   });
 
-  test('the workload rejects unknown functions and all-zero weights', () => {
+  test('a GFS workload rejects unknown functions and all-zero weights', () => {
     const make = (ops: { [f: string]: number }) => () => workload.generator({ keys: 1, ops }, randomOf(0));
     expect(make({ fly: 1 })).toThrow('no function fly');
     expect(make({ read: 0 })).toThrow('no function has a weight');
     expect(() => workload.toClient({ f: 'fly', key: 'k1' })).toThrow('no function fly');
   });
 
-  test('failures and unknown outcomes from the client are passed on unchanged', () => {
+  test("a GFS workload passes on the client's failures and unknown outcomes unchanged", () => {
     const [f] = Object.keys(workload.functions) as [string];
     for (const completion of [
       { type: 'fail', error: 'no-primary' },
@@ -228,7 +228,7 @@ test('the record-append check accepts a duplicated record, because appends are a
 });
 
 describe('regions', () => {
-  test("generated reads often span several regions, stay inside the file and return their region's value", () => {
+  test("generated GFS reads often span several regions, stay inside the file and return their region's value", () => {
     const generator = gfsFile.generator({ keys: 16, ops: { read: 1 } }, randomOf(3));
     const places = Array.from({ length: 300 }, () => gfsFile.toClient(generator.next(0)));
     const spans = places.map(({ value }) => value as { offset: number; length: number });
@@ -243,7 +243,7 @@ describe('regions', () => {
     ['a hole', '\0'.repeat(64), null],
     ['part of a hole', '\0'.repeat(10), { torn: '\0'.repeat(10) }],
     ['null', null, { torn: null }],
-  ])('a region that is read as %s is decoded as empty or torn', (_, value, expected) => {
+  ])('a GFS file region that is read as %s is decoded as empty or torn', (_, value, expected) => {
     expect(gfsFile.fromClient({ f: 'read', key: 'k2' }, { type: 'ok', value })).toEqual({
       type: 'ok',
       value: expected,

@@ -53,14 +53,14 @@ function putGetPairs(count: number): string {
   return Array.from({ length: count }, (_, n) => pair(n)).join('\n');
 }
 
-test('a valid history with unique values is checked in one pass', async () => {
+test('checking a long history in segments takes one pass if it is valid and its values are unique', async () => {
   expect(await checkInSegments([...simulate(SOAK_SETTINGS)], 500)).toMatchObject({
     verdict: 'valid',
     passes: 0,
   });
 });
 
-test('a stale read near the end gets the same counterexample as in memory', async () => {
+test('a stale read near the end of a long history gets the same counterexample whether checked in segments or in memory', async () => {
   const history = [...withStaleRead(simulate(SOAK_SETTINGS), 7600)];
   const whole = await judge(new Linearizable(KV_MODEL), history);
   const { summary, keys, passes } = await checkInSegments(history, 500);
@@ -71,7 +71,7 @@ test('a stale read near the end gets the same counterexample as in memory', asyn
   );
 });
 
-test('a stale read of a value from the first segment is shown with the write of that value', async () => {
+test('checking a long history in segments shows a stale read with the write of its value, even from the first segment', async () => {
   const { verdict, keys } = await checkInSegments(
     ops(`${putGetPairs(200)}\n2 0 invoke get x\n2 0 ok get x "v0"`),
     20,
@@ -80,7 +80,7 @@ test('a stale read of a value from the first segment is shown with the write of 
   expect(keys[0]!.counterexample!.operations.map(({ invoke }) => invoke)).toContain(0);
 });
 
-test('a timed-out write may take effect many segments later, but only once', async () => {
+test('in a long history that is checked in segments, a timed-out write may take effect many segments later, but only once', async () => {
   const lost = '0 0 invoke put x "late"\n0 0 info put x';
   const seen = '1 1 invoke get x\n1 1 ok get x "late"';
   expect((await checkInSegments(ops([lost, putGetPairs(200), seen].join('\n')), 20)).verdict).toBe('valid');
@@ -89,21 +89,21 @@ test('a timed-out write may take effect many segments later, but only once', asy
   );
 });
 
-test('a write that was read and fails many segments later is a violation', async () => {
+test('in a long history that is checked in segments, a write that was read and fails many segments later is a violation', async () => {
   const history = (end: string): Op[] =>
     ops(`0 0 invoke put x "a"\n0 1 invoke get x\n0 1 ok get x "a"\n${putGetPairs(200)}\n2 0 ${end} put x`);
   expect((await checkInSegments(history('fail'), 20)).verdict).toBe('invalid');
   for (const end of ['ok', 'info']) expect((await checkInSegments(history(end), 20)).verdict).toBe('valid');
 });
 
-test('checking in segments with a time limit of zero gives unknown', async () => {
+test('checking a long history in segments with a time limit of zero gives unknown', async () => {
   const { verdict, summary } = await checkInSegments([...simulate(SOAK_SETTINGS)], 500, KV_MODEL, 0);
   expect(verdict).toBe('unknown');
   expect(summary).toContain('no verdict within 0 s');
 });
 
 test(
-  'checking in segments gives every key the same verdict as checking in memory',
+  'checking a long history in segments gives every key the same verdict as checking in memory',
   { tags: ['deep'] },
   async () => {
     const drawn = fc.record({

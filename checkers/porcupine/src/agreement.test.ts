@@ -51,7 +51,7 @@ function verdictsOf(history: readonly KvOperation[]): VerdictsByAlgorithm {
 }
 
 describe.each(['none', ...MUTATION_NAMES] as const)('mutation: %s', (change) => {
-  test('all algorithms that reach a verdict on a mutated history agree', () => {
+  test('all linearizability algorithms that reach a verdict on a mutated history agree', () => {
     const decided = { auto: 0, zones: 0, jit: 0, general: 0, online: 0 };
     const verdicts = { valid: 0, invalid: 0, unknown: 0 };
     for (let seed = 1; seed <= SEEDS; seed++) {

@@ -7,7 +7,7 @@ const check = (annotations: readonly Annotation[]): readonly Annotation[] =>
   checkOperations(register(), [], { annotations }).annotations;
 
 describe('annotations', () => {
-  test('annotations are returned unchanged in the result', () => {
+  test('timeline annotations passed to the linearizability checker are returned unchanged in its result', () => {
     const annotations = [
       { process: 'nemesis', start: 3, end: 8, description: 'n1 is cut off' },
       { process: 2, start: 4, description: 'n2 leads' },
@@ -15,7 +15,7 @@ describe('annotations', () => {
     expect(check(annotations)).toEqual(annotations);
   });
 
-  test('a result has no annotations by default', () =>
+  test('a linearizability result has no timeline annotations by default', () =>
     expect(checkOperations(register(), []).annotations).toEqual([]));
 
   test.each<[string, Annotation]>([
@@ -23,7 +23,7 @@ describe('annotations', () => {
     ['has no time', { process: 0, start: NaN, description: 'x' }],
     ['never ends', { process: 0, start: 0, end: Infinity, description: 'x' }],
     ['has no description', { process: 0, start: 0, description: '' }],
-  ])('an annotation that %s is rejected', (_, malformed) => {
+  ])('a timeline annotation that %s is rejected', (_, malformed) => {
     const good = { process: 0, start: 0, description: 'x' };
     expect(() => check([good, malformed])).toThrow(MalformedAnnotation);
     expect(() => check([good, malformed])).toThrow('annotation 1 ');

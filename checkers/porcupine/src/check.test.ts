@@ -194,7 +194,7 @@ describe.each([
   });
 });
 
-test('keys are checked independently, and each gets its own verdict', () => {
+test('the linearizability checker checks keys independently, and gives each its own verdict', () => {
   const history = [
     { id: 7, process: 0, input: { f: 'put', key: 'a', value: 1 } as const, output: {}, call: 0, return: 1 },
     { id: 8, process: 0, input: { f: 'get', key: 'b' } as const, output: { value: 1 }, call: 2, return: 3 },
@@ -232,7 +232,7 @@ describe('a malformed history is refused', () => {
     ['a return before the call', [{ ...read, id: 1, call: 2, return: 1 }]],
     ['a missing time', [{ ...read, id: 1, call: NaN, return: 1 }]],
     ['an output without a return', [{ ...read, id: 1, call: 0, return: Infinity }]],
-  ])('a history is rejected for %s', (_, history) => {
+  ])('the linearizability checker rejects a history for %s', (_, history) => {
     expect(() => checkOperations(register(), history)).toThrow(MalformedHistory);
   });
 });
@@ -260,7 +260,7 @@ describe('an exhausted budget gives unknown, with the partial result', () => {
     ['timeout', { timeout: 20 }],
     ['memory', { memory: 500_000 }],
     ['aborted', { signal: { aborted: true } }],
-  ])('an exhausted budget gives unknown: %s', (kind, options) => {
+  ])('the linearizability checker gives unknown when its budget is exhausted: %s', (kind, options) => {
     useSteppingClock();
     const { verdict, partitions } = checkOperations(bagModel, hardHistory, options);
     expect(verdict).toBe('unknown');
@@ -280,7 +280,7 @@ describe('an exhausted budget gives unknown, with the partial result', () => {
     expect(checkOperations(register(), history, { memory: 1 }).verdict).toBe('valid');
   });
 
-  test('a model that throws gives unknown', () => {
+  test('the linearizability checker gives unknown if the model throws', () => {
     const broken: Model<number, string, string> = {
       name: 'broken',
       init: () => 0,
@@ -479,7 +479,7 @@ describe('stopping early', () => {
   const history = [put('a', 0), ...stale('b', 10), ...stale('c', 20), put('c', 30)];
 
   test.each(['auto', 'jit', 'general'] as const)(
-    'a check that stops early returns only the verdict (algorithm: %s)',
+    'with `longest: false`, the linearizability checker returns verdicts without partial orders (algorithm: %s)',
     (algorithm) => {
       const { verdict, partitions } = checkOperations(kv(), history, { algorithm, longest: false });
       expect(verdict).toBe('invalid');
@@ -491,7 +491,7 @@ describe('stopping early', () => {
     },
   );
 
-  test('a check that stops early ends at the first invalid partition', () => {
+  test('a linearizability check that stops early ends at the first invalid partition', () => {
     const { verdict, partitions } = checkOperations(kv(), history, { exhaustive: false });
     expect(verdict).toBe('invalid');
     expect(partitions.map((one) => [one.label, one.verdict, one.longest, one.blocked])).toEqual([
@@ -500,13 +500,13 @@ describe('stopping early', () => {
     ]);
   });
 
-  test('a check that stops early still covers all of a valid history', () => {
+  test('a linearizability check that stops early still covers all of a valid history', () => {
     const options = { exhaustive: false, longest: false };
     const { verdict, partitions } = checkOperations(kv(), [put('a', 0), put('b', 1)], options);
     expect([verdict, partitions.length]).toEqual(['valid', 2]);
   });
 
-  test('a check that stops early still finds a requested counterexample', () => {
+  test('a linearizability check that stops early still finds a requested counterexample', () => {
     const { partitions } = checkOperations(kv(), history, { longest: false, counterexample: true });
     expect(partitions.map(({ counterexample }) => counterexample?.operations.length)).toEqual([
       undefined,
@@ -516,7 +516,7 @@ describe('stopping early', () => {
   });
 });
 
-test('a partition that is too hard to decide does not block the verdicts of the others', () => {
+test('a history partition that is too hard to decide does not block the verdicts of the others', () => {
   useSteppingClock();
   const twoKeys: typeof bagModel = {
     ...bagModel,
@@ -546,7 +546,7 @@ test('a partition that is too hard to decide does not block the verdicts of the 
   expect(heard.map(({ label }) => label)).toContain('hopeless');
 });
 
-test('an undecided partition is not retried once another partition has made the history invalid', () => {
+test('an undecided history partition is not retried once another partition has made the history invalid', () => {
   useSteppingClock();
   const twoKeys: typeof bagModel = {
     ...bagModel,
@@ -577,7 +577,7 @@ test('an undecided partition is not retried once another partition has made the 
   expect(heard.at(-1)).toBe('broken');
 });
 
-test('the zones algorithm gives up at the first operation that it does not support', () => {
+test('the zones algorithm for linearizability gives up at the first operation that it does not support', () => {
   const plain = set();
   let asked = 0;
   const model: typeof plain = {
@@ -602,7 +602,7 @@ test('the zones algorithm gives up at the first operation that it does not suppo
   expect(asked).toBe(1);
 });
 
-test('progress is reported during the check and after each round', () => {
+test('the linearizability checker reports progress while it searches and after each round', () => {
   const easy = Array.from({ length: 3 }, (_, i) => ({
     label: `easy ${i}`,
     operations: [

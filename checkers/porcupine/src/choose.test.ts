@@ -13,13 +13,13 @@ const staleReadHistory = timeline<RegisterInput, RegisterOutput>(`write 1   |--|
                                                        read → 1                 |--|`);
 
 describe('the algorithm', () => {
-  test('the result names the algorithm that was chosen, and the reason', () => {
+  test('a linearizability result names the algorithm that was chosen, and the reason', () => {
     const { partitions } = checkOperations(register(), staleReadHistory);
     expect(partitions[0]!.algorithm).toEqual({ name: 'zones', why: 'all written values are distinct' });
   });
 
   test.each(['general', 'jit', 'zones'] as const)(
-    'the algorithm %s is used if the options request it',
+    'the linearizability algorithm %s is used if the options request it',
     (name) => {
       const { verdict, partitions } = checkOperations(register(), staleReadHistory, { algorithm: name });
       expect(verdict).toBe('invalid');
@@ -27,13 +27,13 @@ describe('the algorithm', () => {
     },
   );
 
-  test('requesting an algorithm that does not apply to the model gives unknown', () => {
+  test('requesting a linearizability algorithm that does not apply to the model gives unknown', () => {
     const { verdict, partitions } = checkOperations(register(), staleReadHistory, { algorithm: 'distinct' });
     expect(verdict).toBe('unknown');
     expect(partitions[0]!.reason).toMatchObject({ kind: 'inapplicable', explained: 0, completions: 4 });
   });
 
-  test('an algorithm that cannot decide gives the reason', () => {
+  test('a linearizability algorithm that cannot decide a history gives the reason', () => {
     const choices = [
       { name: 'zones', make: undecidingAlgorithm('values repeat'), why: 'requested explicitly' } as const,
     ];
@@ -41,7 +41,7 @@ describe('the algorithm', () => {
     expect(decision.run()).toEqual({ kind: 'undecided', why: 'zones: values repeat' });
   });
 
-  test('an inapplicable algorithm falls back to the next one, and this is reported', () => {
+  test('an inapplicable linearizability algorithm falls back to the next one, and this is reported', () => {
     const choices = [
       { name: 'zones', make: undecidingAlgorithm('values repeat'), why: 'values are distinct' } as const,
       ...choose('jit'),
@@ -54,7 +54,7 @@ describe('the algorithm', () => {
     });
   });
 
-  test('prefixes of a history are decided too, with a fallback algorithm', () => {
+  test('prefixes of a history are checked with the chosen linearizability algorithm, with just-in-time search as the fallback', () => {
     expect(algorithmsForSubhistory(choose('general')[0]!).map(({ name }) => name)).toEqual([
       'general',
       'jit',

@@ -16,7 +16,7 @@ const ID_DISTRIBUTIONS: readonly (readonly [string, () => number])[] = [
 ];
 
 describe.each(ID_DISTRIBUTIONS)('ids %s', (_, draw) => {
-  test('a lookup returns the last position of a known ID, and UNKNOWN_ID for any other', () => {
+  test('the index of operation IDs returns the last position of a known ID, and UNKNOWN_ID for any other', () => {
     for (let run = 0; run < 500; run++) {
       const ids = Array.from({ length: random.int(20) }, draw);
       const found = buildIdIndex(operationsOf(ids));

@@ -81,7 +81,7 @@ describe('a log that begins in the middle', () => {
       verdictOf(`cas 2 1 → mismatch  |--|
                  read → 2                 |--|`),
     ).toBe('invalid'));
-  test('the description of a set of states lists the states that are still possible', () => {
+  test("the description of a nondeterministic model's state lists the states that are still possible", () => {
     const { partitions } = checkOperations(
       anywhere,
       timeline<RegisterInput, RegisterOutput>(`cas 2 1 → mismatch  |--|
@@ -101,18 +101,19 @@ describe('sets of states', () => {
     step: (state, input) => (input === 0 ? [] : [state, state + input]),
   });
 
-  test('a set of states contains each state once', () => expect(model.init()).toEqual([2, 1]));
-  test('two sets of states are equal regardless of order', () => {
+  test("a nondeterministic model's set of possible states contains each state once", () =>
+    expect(model.init()).toEqual([2, 1]));
+  test('two sets of possible states of a nondeterministic model are equal regardless of order', () => {
     expect(model.equal!([1, 2, 3], [13, 1, 22])).toBe(true);
     expect(model.hash!([1, 2, 3])).toBe(model.hash!([13, 1, 22]));
     expect(model.equal!([1, 2], [1, 3])).toBe(false);
     expect(model.equal!([1, 2], [1])).toBe(false);
   });
-  test('a step is applied to each state of a set', () => {
+  test('a nondeterministic model applies an operation to each of its possible states', () => {
     expect(model.step([1, 2], 1, 0)).toEqual([1, 2, 3]);
     expect(model.step([1, 2], 0, 0)).toBe(ILLEGAL);
   });
-  test('an empty set of initial states is rejected', () => {
+  test('a nondeterministic model without any initial state is rejected', () => {
     const none = toModel<number, number, number>({ name: 'none', init: () => [], step: () => [] });
     const { verdict, partitions } = checkOperations(none, []);
     expect(verdict).toBe('unknown');

@@ -79,7 +79,7 @@ describe.each<readonly [string, Partial<SimulationSettings>]>([
     },
   );
 
-  test('the verdict is the same in return order and with every algorithm', () => {
+  test('a recorded history gets the same verdict with every algorithm, and when its operations are added in order of return', () => {
     for (let seed = 0; seed < 20; seed++) {
       const good = simulate({
         seed,
@@ -118,7 +118,7 @@ test('operations that are recorded in any order are checked in their real-time o
   expect([...verdicts].sort()).toEqual(['invalid', 'valid']);
 });
 
-test('a recording can continue after a check and be checked again', () => {
+test('a recorded history can be extended after a check and be checked again', () => {
   const put = (id: number, end: number, key: string): KvOperation => ({
     id,
     process: 0,
@@ -139,14 +139,14 @@ test('a recording can continue after a check and be checked again', () => {
   expect(recording.length).toBe(3002);
 });
 
-test('an empty recording is valid and has no partitions', () => {
+test('an empty recorded history is valid and has no partitions', () => {
   expect(checkRecording(new Recording(register()))).toMatchObject({ verdict: 'valid', partitions: [] });
 });
 
 describe('the partition of an operation', () => {
   const operation = { id: 0, process: 0, input: { f: 'get' }, output: {}, call: 0, return: 1 } as const;
 
-  test('all operations share one partition if the model defines none', () => {
+  test('all operations of a recorded history share one partition if the model defines none', () => {
     const { keyOf: _, partition: __, ...whole } = kv();
     const recording = new Recording(whole);
     recording.add({ ...operation, input: { f: 'get', key: 'x' } });
@@ -154,7 +154,7 @@ describe('the partition of an operation', () => {
     expect(checkRecording(recording).partitions).toMatchObject([{ label: '', operations: 2 }]);
   });
 
-  test("an operation's partition must be passed if the model has a custom partition function", () => {
+  test('recording an operation requires an explicit partition if the model has a custom partition function but no keyOf', () => {
     const recording = new Recording({ ...kv(), keyOf: undefined } as unknown as Model);
     expect(() => recording.add(operation)).toThrow(
       'the model kv has no keyOf: pass the partition explicitly',
@@ -198,7 +198,7 @@ describe('a model whose hints contradict its step function', () => {
     ],
     ['of a rejection that changes something', write(1, 2), { kind: 'reject', state: 5 }],
     ['of an operation that observes the state', write(1, 2), { kind: 'noop' }],
-  ])('a wrong hint %s gives the verdict unknown', (_, operation, lie) => {
+  ])('a wrong model hint %s gives the verdict unknown', (_, operation, lie) => {
     const effect: Model['effect'] = (input, output) =>
       input === operation.input ? lie : honest.effect!(input, output);
     const model: Model = { ...honest, effect };
@@ -224,7 +224,7 @@ describe('a malformed history is rejected in every input form', () => {
     ['an id twice', [put(5, 0, 1), put(4, 2, 3), put(5, 4, 5)]],
     ['an id twice, one after the other', [put(0, 0, 1), put(0, 2, 3)]],
     ['a return before its call', [put(0, 0, 1), put(1, 3, 2)]],
-  ])('a recording is rejected for %s', (_, history) => {
+  ])('a recorded history is rejected for %s', (_, history) => {
     const whole: Operations<KvInput, KvOutput> = history;
     for (const algorithm of ['auto', 'jit'] as const) {
       expect(() => checkOperations(kv(), whole, { algorithm })).toThrow(MalformedHistory);
@@ -234,7 +234,7 @@ describe('a malformed history is rejected in every input form', () => {
     }
   });
 
-  test('a recording accepts operation IDs in any order', () => {
+  test('a recorded history accepts operation IDs in any order', () => {
     const history = [put(5, 0, 1), put(6, 2, 3), put(4, 4, 5)];
     expect(checkOperations(kv(), history).verdict).toBe('valid');
     expect(checkRecording(recordingOf(history)).verdict).toBe('valid');

@@ -12,7 +12,7 @@ test('scratch arrays are zeroed and do not overlap, even beyond the reserved siz
   }
 });
 
-test('leaving a nested scope frees its scratch arrays and leaves earlier ones untouched', () => {
+test("leaving a nested scope of the checker's scratch allocator frees its scratch arrays and leaves earlier ones untouched", () => {
   const scratch = new Scratch(0);
   const before = scratch.int32(10, 7);
   for (let length = 1; length < 10_000; length *= 3) scratch.withScope(() => scratch.int32(length, 9));
@@ -33,7 +33,7 @@ test('retained scratch arrays survive later checks and allocations', () => {
   }
 });
 
-test('a nested check gets its own scratch memory', () => {
+test('a linearizability check nested in another gets its own scratch memory', () => {
   withScratch(1000, (outer) => {
     const numbers = outer.int32(10, 1);
     withScratch(1000, (inner) => inner.int32(200, 2));

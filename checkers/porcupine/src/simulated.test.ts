@@ -63,7 +63,7 @@ describe.each(CASES.filter(([, { weights, values }]) => weights === PLAIN_WEIGHT
   },
 );
 
-test('the cost of a chain of appends is linear in the appended data', () => {
+test('the cost of checking a chain of appends is linear in the appended data', () => {
   const APPEND_ONLY = { get: 0, put: 0, cas: 0, append: 1, delete: 0 };
   const history = simulate({
     seed: 1,

@@ -25,18 +25,18 @@ test.each<readonly [string, readonly number[], number]>([
   ['one partition needs almost all the time', [...shortDurations(1000), 1200], 2000],
   ['some partitions need a hundred times their share', [...shortDurations(1000), 100, 100, 100, 100], 2000],
   ['the first partition needs more than its share', [600, ...shortDurations(100)], 1000],
-])('every partition is decided within the timeout: %s', (_, needs, timeout) => {
+])('every partition of a history is decided within the timeout: %s', (_, needs, timeout) => {
   expect(decidedPartitions(needs, timeout)).toEqual([...needs.keys()]);
 });
 
-test('partitions that are too hard to decide do not block the verdicts of others', () => {
+test('history partitions that are too hard to decide do not block the verdicts of others', () => {
   const hopeless = Array.from({ length: 1500 }, () => Infinity);
   expect(decidedPartitions([...hopeless, ...shortDurations(500)], 2000)).toEqual(
     Array.from({ length: 500 }, (_, i) => 1500 + i),
   );
 });
 
-test('the check stops at the deadline, after every partition has had some search time', () => {
+test('the linearizability check stops at the deadline, after every history partition has had some search time', () => {
   const turns = new Set<number>();
   const budget = new Budget({ timeout: 10 });
   decideInTimeSlices([0, 1, 2], budget, (part, share) => {

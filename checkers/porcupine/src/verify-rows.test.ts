@@ -54,11 +54,11 @@ describe('a linearization', () => {
     ['with one of unknown outcome that changes nothing', CAS_TIMELINE, [0, 1, 3, 2], undefined],
     ['with an illegal cas', CAS_TIMELINE, [0, 2, 1], { operation: 2, kind: 'illegal' }],
     ['with a cas that should have succeeded', CAS_TIMELINE, [1, 0, 2], { operation: 0, kind: 'tooLate' }],
-  ])('verification accepts or rejects a linearization %s', (_, drawing, order, fault) => {
+  ])('the fast witness verifier accepts or rejects a linearization %s', (_, drawing, order, fault) => {
     expect(verifyOrder(drawing, order)).toEqual(fault);
   });
 
-  test('verification rejects a mismatched cas that should have succeeded', () => {
+  test('the witness verifier rejects an order in which a cas reports a mismatch although it should have succeeded', () => {
     const drawing = `write 1             |------|
                      cas 1 2 → mismatch  |------|`;
     expect(verifyOrder(drawing, [0, 1])).toEqual({ operation: 1, kind: 'illegal' });
@@ -66,7 +66,7 @@ describe('a linearization', () => {
   });
 });
 
-test('fast verification agrees with stepping through the model', () => {
+test('the fast verifier of linearization orders agrees with stepping through the model', () => {
   const drawings = [WRITES_AND_A_READ, CAS_TIMELINE];
   let right = 0;
   for (const drawing of drawings) {

@@ -22,7 +22,7 @@ describe('a linearization', () => {
       'operation 9 occurs twice or is not in the history',
     ],
     ['that violates real-time order', [1, 0, 2], 'operation 1 was called after a later one returned'],
-  ])('verification accepts or rejects a linearization %s', (_, order, wrong) => {
+  ])('the witness verifier accepts or rejects a linearization %s', (_, order, wrong) => {
     const model = register() as Model;
     const found = verifyWitness(model, timeline(REGISTER_TIMELINE), order);
     expect(found).toBe(wrong);

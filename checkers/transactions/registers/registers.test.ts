@@ -71,7 +71,7 @@ test('a history that mixes list and register transactions cannot be checked', ()
 const HISTORY_COUNT = caseCount(4000, 133);
 
 test(
-  'the levels of random register histories equal those found by trying every schedule and write order',
+  'the isolation levels of random register histories equal those found by trying every schedule and write order',
   { tags: ['drawn'] },
   () => {
     const seen = new Map<string, number>();

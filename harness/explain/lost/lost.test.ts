@@ -45,7 +45,7 @@ const MESSAGES = [
   '{"sent":1',
 ];
 
-test('the explanation follows each lost element through the recorded messages only', async () => {
+test('the explanation of a lost element traces its path between nodes using only recorded messages', async () => {
   const file = join(folder, 'history.jsonl');
   writeFileSync(file, HISTORY.map((op) => `${JSON.stringify(op)}\n`).join(''));
   writeFileSync(join(folder, 'messages.jsonl'), MESSAGES.join('\n'));

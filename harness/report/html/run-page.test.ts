@@ -77,7 +77,7 @@ describe.runIf(hasBrowser)("a run's page", () => {
       expect(await page.locator(`#${id} .fault text`).textContent(), id).toBe('partition plain');
   });
 
-  test('the history view opens on the whole proof, with margins and labels', async () => {
+  test("the run page's history view initially shows the whole counterexample, with margins and labels", async () => {
     const page = await open();
     const frame = (await page.locator('#operations').boundingBox())!;
     expect(await page.locator('#operations .involved text').allTextContents()).toEqual([
@@ -173,7 +173,7 @@ describe.runIf(hasBrowser)("a run's page", () => {
     await expect.poll(() => hasColour(page, '#why-chart', 'invalid')).toBe(true);
   });
 
-  test('the run page draws a run with a single bucket, and omits empty sections', async () => {
+  test('the run page draws the chart of a run with a single time bucket, and omits empty sections', async () => {
     const series = { width: 12.5, end: 3, buckets: [{ ok: 3, fail: 0, info: 0, p50: 2, p99: 3 }] };
     const page = await open({ series, faults: [], logs: null, why: undefined, counterexample: null });
     expect(await hasColour(page, '#rate', 'valid')).toBe(true);

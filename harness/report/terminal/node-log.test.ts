@@ -22,7 +22,7 @@ function verdictForNode(node: string | null): RunVerdict {
   return { host: 'stdio', started: START_TIME, checks } as unknown as RunVerdict;
 }
 
-test("a wrong answer is shown with only that node's log around it", () => {
+test('the terminal report shows a wrong answer with the surrounding log of only the node that gave it', () => {
   const log = [900, 1010, 1050, 1200].map((ms) =>
     JSON.stringify({ time: Date.parse(START_TIME) + ms, event: `at ${ms}\u001b[2J` }),
   );

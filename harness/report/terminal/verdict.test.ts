@@ -46,7 +46,7 @@ test('a passing run prints a few lines, and verbose output adds the tables and f
   expect(text(true)).toMatch(/p99[^]*VALID[^]*or: {2}npx faultline run/);
 });
 
-test('the short output keeps the warnings of routine checks and the reason for unknown', async () => {
+test('the short verdict output keeps the warnings of routine checks and the reason for unknown', async () => {
   const run = await verdictOf('warned', '2');
   const checks = [
     {

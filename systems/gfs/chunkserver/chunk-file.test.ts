@@ -52,7 +52,7 @@ describe.each([
   ['as it was written', undefined],
   ['rewritten after each mutation', 1],
 ])('%s', (_, compactAfter) => {
-  test('recovery restores a chunk, and keeps mutations that may be uncommitted as pending', () => {
+  test('GFS chunkserver recovery restores a chunk, and keeps mutations that may be uncommitted as pending', () => {
     const { disk } = chunkWithMutations(compactAfter);
     const again = chunkOn(disk);
     expect(again.recover(true)).toEqual({ torn: 0 });
@@ -67,7 +67,7 @@ describe.each([
     expect(again.lastMutationOf(12)).toMatchObject({ seq: 5, offset: 3 });
   });
 
-  test('a flipped bit is either detected or affects no mutation', () => {
+  test('a flipped bit in a GFS chunk file is either detected or affects no mutation', () => {
     const size = chunkWithMutations(compactAfter).disk.read(FILE)!.length;
     for (let offset = 0; offset < size; offset++) {
       const { disk } = chunkWithMutations(compactAfter);
@@ -85,7 +85,7 @@ describe.each([
   });
 });
 
-test('recovery drops a torn write at any position and keeps the synced data before it', () => {
+test('GFS chunkserver recovery drops a torn write at any position and keeps the synced data before it', () => {
   const whole = chunkWithMutations();
   whole.chunk.prepare([4, 'write', 0, 11, 3, textToBytes('torn')]);
   const sizes = whole.disk.read(FILE)!.length - chunkWithMutations().disk.read(FILE)!.length;
@@ -103,7 +103,7 @@ test('recovery drops a torn write at any position and keeps the synced data befo
   }
 });
 
-test('recovery drops a long write that is torn in its data or at its end', () => {
+test('GFS chunkserver recovery drops a long write that is torn in its data or at its end', () => {
   const data = Uint8Array.from({ length: 100_000 }, (_, at) => at * 7);
   const options = { size: 200_000, strong: true, compactAfter: 1_000_000, onCompacted: () => undefined };
   for (const [operations, torn, last] of [
@@ -147,7 +147,7 @@ test('recovery of a long chunk file restores the committed content and leaves fe
   for (let serial = 1; serial <= 20; serial++) expect(again.read((serial - 1) * length, 1)[0]).toBe(serial);
 });
 
-test("a new primary's first message keeps a secondary's matching mutations and replaces the others", () => {
+test("a new GFS primary's first message keeps a secondary's matching mutations and replaces the others", () => {
   const { chunk, disk, flush } = chunkWithMutations();
   chunk.prepare([4, 'append', 7, 13, 1, textToBytes('gone')]);
   chunk.beginVersion(4, 2, 4, [
@@ -162,7 +162,7 @@ test("a new primary's first message keeps a secondary's matching mutations and r
   expect(again.lastMutationOf(13)).toBeUndefined();
 });
 
-test('a crash while a new primary starts never loses mutations that both replicas had', () => {
+test('a crash while a new GFS primary starts never loses mutations that both replicas had', () => {
   const operations = 3;
   for (let kept = 0; kept <= operations; kept++) {
     const { chunk, disk } = chunkWithMutations();

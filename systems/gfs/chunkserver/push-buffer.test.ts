@@ -13,7 +13,7 @@ const getText = (buffer: PushBuffer, id: string): string | undefined => {
   return data && bytesToText(data);
 };
 
-test('pushed data is assembled from pieces in any order, including a duplicate', () => {
+test('data pushed to a GFS chunkserver is assembled from pieces in any order, including a duplicate', () => {
   const buffer = new PushBuffer(100);
   putText(buffer, 'a', 4, 10, 'efgh');
   putText(buffer, 'a', 8, 10, 'ij');
@@ -23,13 +23,13 @@ test('pushed data is assembled from pieces in any order, including a duplicate',
   expect(getText(buffer, 'a')).toBe('abcdefghij');
 });
 
-test('the buffer accepts empty data', () => {
+test("a GFS chunkserver's push buffer accepts empty data", () => {
   const buffer = new PushBuffer(100);
   putText(buffer, 'a', 0, 0, '');
   expect(getText(buffer, 'a')).toBe('');
 });
 
-test('a full buffer evicts the least recently used data, but never the incoming data', () => {
+test("a GFS chunkserver's full push buffer evicts the least recently used data, but never the incoming data", () => {
   const buffer = new PushBuffer(10);
   expect(putText(buffer, 'whole', 0, 4, 'abcd')).toBe(0);
   expect(putText(buffer, 'begun', 0, 4, 'ab')).toBe(0);

@@ -68,13 +68,13 @@ describe('job outputs', () => {
       'a cat\t1:0\na cat\t2:0\nno dog here\t1:2\nthe cat saw the dog\t0:0\n',
       { lines: 6, pairs: 4, keys: 3, out: 4 },
     ],
-  ])('the built-in job produces the expected output: %s', (_, json, output, counters) => {
+  ])('the built-in MapReduce job produces the expected output: %s', (_, json, output, counters) => {
     const expected = { output: [output], counters };
     expect(sequentialRun(specOf(json), noFile)).toEqual(expected);
     expect(runDistributed(specOf(json), 1000)).toEqual(expected);
   });
 
-  test('a job with a user module produces the expected output', () => {
+  test('a MapReduce job with a user module produces the expected output', () => {
     addModule('letters', {
       map(line: string, split: number, number: number, emit: (key: string, value: Json) => void) {
         for (const letter of line) emit(letter, `${split}.${number}`);
@@ -131,21 +131,21 @@ test('map and reduce tasks give the result of the sequential run, however the in
   );
 });
 
-test('every key belongs to exactly one partition, and keys are spread over the partitions', () => {
+test('every MapReduce key belongs to exactly one partition, and keys are spread over the partitions', () => {
   const counts = [0, 0, 0, 0];
   for (let key = 0; key < 4000; key++) counts[partitionOf(`word${key}`, 4)]!++;
   for (const count of counts) expect(Math.abs(count - 1000)).toBeLessThan(150);
 });
 
 describe('input from a seed', () => {
-  test('generated input is the same for the same seed and split, and differs otherwise', () => {
+  test('generated MapReduce input is the same for the same seed and split, and differs otherwise', () => {
     const text = textFromSeed(1, 0, 500);
     expect(textFromSeed(1, 0, 500)).toBe(text);
     expect(textFromSeed(2, 0, 500)).not.toBe(text);
     expect(textFromSeed(1, 1, 500)).not.toBe(text);
   });
 
-  test('generated input consists of whole lines of words and has the requested length', () => {
+  test('generated MapReduce input consists of whole lines of words and has the requested length', () => {
     const text = textFromSeed(3, 0, 5000);
     expect(text).toMatch(/^([a-z]+( [a-z]+)*\n)+$/);
     expect(text.length).toBeGreaterThanOrEqual(5000);
@@ -172,7 +172,7 @@ describe('invalid jobs', () => {
       'the size of a split',
     ],
     ['no module', { kind: 'module', reducers: 1, texts: ['a'] }, 'there is no module'],
-  ])('a job is rejected for %s', (_, json, why) => {
+  ])('a MapReduce job is rejected for %s', (_, json, why) => {
     expect(parseSpec(json, '')).toContain(why);
   });
 
@@ -184,7 +184,7 @@ describe('invalid jobs', () => {
   });
 });
 
-test('a job that names a missing file is rejected', () => {
+test('a MapReduce job that names a missing file is rejected', () => {
   const spec = specOf({ kind: 'word-count', reducers: 1, files: ['input-0'] });
   expect(() => sequentialRun(spec, noFile)).toThrow('no input file input-0');
   expect(sequentialRun(spec, (file) => `${file} it is\n`).output).toEqual(['input-0\t1\nis\t1\nit\t1\n']);

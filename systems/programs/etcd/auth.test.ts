@@ -47,7 +47,7 @@ test('with `auth`, a compaction request is sent as root', async () => {
   expect((await invokeAndWait(clientFor(system, env, { auth: true }), trim)).type).toBe('ok');
 });
 
-test("if the plan's user may not read the status, the role comes from the metrics", async () => {
+test("if the plan's etcd user may not read the status, a member's role is read from its metrics", async () => {
   const { env } = await member();
   const asTester: ProgramEnv = {
     ...env,

@@ -8,7 +8,7 @@ const CAS = { f: 'cas', key: 'k1', value: ['6', '7'] };
 const response = (body: object): string =>
   httpResponse(200, JSON.stringify({ header: { revision: '2' }, ...body }));
 
-test('the client decodes responses and reuses one connection', async () => {
+test('the etcd client decodes responses and reuses one connection', async () => {
   // The gateway omits members that are false.
   const bodies = [{ kvs: [{ key: 'azE=', value: 'Nw==', mod_revision: '2' }] }, {}, { succeeded: true }, {}];
   const { port, connections } = await mockServer((_, socket, n) => socket.write(response(bodies[n]!)));
@@ -34,7 +34,7 @@ test.each([
   },
 );
 
-test('a client first connects to the node that it was assigned', async () => {
+test('an etcd client first connects to the node that it was assigned', async () => {
   const { port } = await mockServer((_, socket) => socket.write(response({})));
   const env = { ...envWithPorts(port, port, port), home: 'n3' };
   expect((await invokeAndWait(clientFor(system, env), GET)).node).toBe('n3');
@@ -55,7 +55,7 @@ test.each([
   ['transaction', 'success', { succeeded: true }, 'ok'],
   ['else-branch', 'failure', {}, 'fail'],
 ])(
-  'with `requests: %s`, a cas reports the result of its nested transaction',
+  'with `requests: %s`, an etcd cas reports the result of its nested transaction',
   async (requests, branch, inner, type) => {
     const { port, received } = await mockServer((_, socket) =>
       socket.write(response({ succeeded: branch === 'success', responses: [{ response_txn: inner }] })),
@@ -90,7 +90,7 @@ test.each([
   expect(received[0]).toContain(`POST ${path}kv/range`);
 });
 
-test("with `requests: beside-history`, a write's transaction also reads an old revision", async () => {
+test("with `requests: beside-history`, an etcd write's transaction also reads an old revision", async () => {
   const { port, received } = await mockServer((_, socket) =>
     socket.write(response({ succeeded: true, responses: [{ response_put: {} }, { response_range: {} }] })),
   );

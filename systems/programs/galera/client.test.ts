@@ -10,7 +10,7 @@ const CAS = { f: 'cas', key: 'k1', value: ['1', '2'] };
 
 const clientOf = (...ports: readonly number[]): Client => clientFor(system, envWithPorts(...ports));
 
-test('a statement that found nothing to change is a mismatch', async () => {
+test('the Galera client reports a statement that found nothing to change as a mismatch', async () => {
   let rows = 1;
   const { port, statements } = await mysqlServer((socket) => socket.write(okPacket(rows)));
   const client = clientOf(port);

@@ -23,7 +23,7 @@ function clientAt(home: string, routing: Routing = 'leader-writes') {
   return { clock, ask };
 }
 
-test('reads stay on a node that times out, while writes move away from a node that rejects them', () => {
+test('a client keeps reading from a node that times out, but moves its writes away from a node that rejects them', () => {
   const { ask, clock } = clientAt('n2');
   expect([ask(GET, ERROR), ask(PUT, REFUSED), ask(PUT, { kind: 'declined', error: 'mismatch' })]).toEqual([
     'n2',
@@ -53,7 +53,7 @@ test('a final read moves to the next node after any error', () => {
   expect([ask({ ...GET, final: true }, ERROR), ask({ ...GET, final: true })]).toEqual(['n1', 'n2']);
 });
 
-test('with `any-node`, reads and writes switch nodes together', () => {
+test("with `any-node`, a client's reads and writes switch nodes together", () => {
   const { ask } = clientAt('n1', 'any-node');
   expect([ask(PUT, REFUSED), ask(GET), ask(PUT)]).toEqual(['n1', 'n2', 'n2']);
 });

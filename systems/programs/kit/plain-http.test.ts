@@ -19,7 +19,7 @@ test.for([
   ['an interim response', 'HTTP/1.1 100 Continue\r\n\r\nHTTP/1.1 204 No Content\r\n\r\n', 204, '', true],
   ['a closing header', 'HTTP/1.1 503\r\nConnection: close\r\ncontent-length: 0\r\n\r\n', 503, '', false],
 ] as const)(
-  'a response with %s is complete at its last byte, wherever it is split',
+  'an HTTP response with %s is complete at its last byte, wherever it is split',
   ([, text, status, body, isPersistent]) => {
     const bytes = Buffer.from(text);
     for (let at = 0; at < bytes.length; at++) {
@@ -35,7 +35,7 @@ test.for([
   ['content length', `${OK_STATUS_LINE}Content-Length: -1\r\n\r\n`],
   ['chunk size', `${OK_STATUS_LINE}Transfer-Encoding: chunked\r\n\r\nx\r\n`],
   ['end of a chunk', `${OK_STATUS_LINE}Transfer-Encoding: chunked\r\n\r\n1\r\nab\r\n`],
-])('a response with an invalid %s is rejected', ([part, text]) => {
+])('an HTTP response with an invalid %s is rejected', ([part, text]) => {
   expect(() => new ResponseReader().add(Buffer.from(text!))).toThrow(`invalid ${part}`);
 });
 
@@ -53,7 +53,7 @@ async function serve(answer: (socket: Socket) => void) {
   return { requests, attempt, address, send: () => sender.send(address, REQUEST, attempt) };
 }
 
-test('consecutive requests share one connection', async () => {
+test('consecutive HTTP requests share one connection', async () => {
   const { requests, address, send } = await serve((socket) =>
     socket.write(`${OK_STATUS_LINE}content-length: 1\r\n\r\nx`),
   );
@@ -62,7 +62,7 @@ test('consecutive requests share one connection', async () => {
   expect(requests).toEqual([[text, text]]);
 });
 
-test('a response without a length ends with its connection', async () => {
+test('an HTTP response without a length ends with its connection', async () => {
   const { requests, send } = await serve((socket) => socket.end(`${OK_STATUS_LINE}\r\nall`));
   expect([await send(), await send()]).toEqual(Array(2).fill({ status: 200, body: 'all' }));
   expect(requests).toHaveLength(2);
@@ -78,7 +78,7 @@ test.for([
   expect(attempt.sending).toHaveBeenCalledOnce();
 });
 
-test('a request is not written if its deadline has passed while it connected', async () => {
+test('an HTTP request is not written if its deadline has passed while it connected', async () => {
   const { requests, attempt, send } = await serve((socket) => socket.end(`${OK_STATUS_LINE}\r\n`));
   attempt.sending.mockImplementationOnce(() => {
     throw new Error('timeout');

@@ -37,7 +37,7 @@ test.each([
   ],
   ['matches', { ok: 1, n: 1, nModified: 1 }, 'ok', 'ok'],
 ])(
-  'a cas that %s is a fail only if it changed nothing and was not retried',
+  'a MongoDB cas that %s is a fail only if it changed nothing and was not retried',
   async (_, answer, once, retried) => {
     let requests = 0;
     const { port } = await mongoServer((socket) =>

@@ -35,7 +35,7 @@ test('a server that does not answer does not block the search for the primary', 
   expect(await invokeAndWait(clientFor(system, env), PUT)).toEqual({ type: 'ok', node: 'n1' });
 });
 
-test('without a primary, the error says why each node was rejected', async () => {
+test("without a primary, the PostgreSQL client's error says why each node was rejected", async () => {
   const env = envWithPorts(await closedPort(), (await standbyServer()).port);
   const error = 'no primary (n1: ECONNREFUSED, n2: standby)';
   expect(await invokeAndWait(clientFor(system, env), PUT)).toEqual({ type: 'fail', error });
@@ -61,7 +61,7 @@ test.each(['n2', 'n3'])(
   },
 );
 
-test('the session has the isolation level of the plan, whatever the environment says', async () => {
+test('a PostgreSQL session has the isolation level of the plan, whatever the environment says', async () => {
   vi.stubEnv('PGSSLMODE', 'require');
   vi.stubEnv('PGOPTIONS', '-c default_transaction_read_only=on');
   onTestFinished(() => void vi.unstubAllEnvs());
@@ -82,7 +82,7 @@ test.each(['FEHLER', 'ERREUR', 'ОШИБКА'])(
   },
 );
 
-test('a localized error that ends the session leaves the outcome unknown', async () => {
+test('a localized PostgreSQL error that ends the session leaves the outcome unknown', async () => {
   const { port } = await postgresServer({ answer: (socket) => socket.end(pgFatalError('ВАЖНО', '40001')) });
   expect((await invokeAndWait(clientFor(system, envWithPorts(port)), PUT)).type).toBe('info');
 });

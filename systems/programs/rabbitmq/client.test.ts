@@ -49,7 +49,7 @@ test('a dequeue without a reply is a fail, because the message was never acknowl
   expect(methods).toEqual([BASIC_GET]);
 });
 
-test('a final drain retries an empty queue, because a broken connection may still hold messages', async () => {
+test("the RabbitMQ client's final drain retries an empty queue, because a broken connection may still hold messages", async () => {
   let gets = 0;
   const { port } = await mockBroker(
     (name, socket) => name === BASIC_GET && socket.write(gets++ < 2 ? getEmptyFrame : getOkFrames),

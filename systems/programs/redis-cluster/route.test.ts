@@ -63,7 +63,7 @@ test('the client gives up on a redirect loop', async () => {
   expect(first.received.length + second.received.length).toBeLessThan(10);
 });
 
-test('the client forgets a master that is unreachable or has no majority', async () => {
+test('the Redis Cluster client forgets a master that is unreachable or has no majority', async () => {
   const first = await mockServer((_, socket, n) =>
     socket.write(n === 0 ? '-MOVED 12706 localhost:6379\r\n' : '+OK\r\n'),
   );

@@ -22,7 +22,7 @@ test.each([
   [{ f: 'put', value: '7' }, 'set k1 7'],
   [{ f: 'put', value: 7 }, 'set k1 json:7'],
   [{ f: 'cas', value: [null, '1'] }, 'setnx k1 1'],
-])('the operation %j is sent as %s', async (invocation, command) => {
+])('the Redis client sends the operation %j as %s', async (invocation, command) => {
   const { port, received } = await mockServer((_, socket) => socket.write(':1\r\n'));
   await invokeAndWait(clientFor(system, envWithPorts(port)), { key: 'k1', ...invocation });
   expect(
@@ -33,16 +33,19 @@ test.each([
   ).toBe(command);
 });
 
-test.each(['7', 7, 'json:7', { a: [1] }, false])('the value %j is read back with its type', async (value) => {
-  let stored = '';
-  const { port } = await mockServer((text, socket, n) => {
-    if (n === 0) stored = text.split('\r\n').slice(-3).join('\r\n');
-    socket.write(n === 0 ? '+OK\r\n' : stored);
-  });
-  const client = clientFor(system, envWithPorts(port));
-  await invokeAndWait(client, { f: 'put', key: 'k1', value });
-  expect((await invokeAndWait(client, { f: 'get', key: 'k1' })).value).toEqual(value);
-});
+test.each(['7', 7, 'json:7', { a: [1] }, false])(
+  'the Redis client reads the value %j back with its type',
+  async (value) => {
+    let stored = '';
+    const { port } = await mockServer((text, socket, n) => {
+      if (n === 0) stored = text.split('\r\n').slice(-3).join('\r\n');
+      socket.write(n === 0 ? '+OK\r\n' : stored);
+    });
+    const client = clientFor(system, envWithPorts(port));
+    await invokeAndWait(client, { f: 'put', key: 'k1', value });
+    expect((await invokeAndWait(client, { f: 'get', key: 'k1' })).value).toEqual(value);
+  },
+);
 
 test.each([
   ['+OK\r\n+QUEUED\r\n*1\r\n+OK\r\n', 'ok'],
@@ -123,7 +126,7 @@ test.each([
   },
 );
 
-test("on a running server, the function library has the run's prefix and is deleted at the end", async () => {
+test("on an existing Redis server, the client's function library has the run's prefix and is deleted at the end", async () => {
   const { port, received } = await mockServer((text, socket) =>
     socket.write('+OK\r\n'.repeat(text.match(/^\*/gm)!.length)),
   );

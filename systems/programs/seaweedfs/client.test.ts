@@ -34,11 +34,14 @@ test.each([
     (path: string) => (path.endsWith('=') ? listingPage(['1'], true) : NOT_FOUND),
     { type: 'fail' },
   ],
-])('a listing that gets 404 is complete only if it is empty: %s', async (_, answer, expected) => {
-  expect(await (await createSetReader('k1', answer))()).toMatchObject(expected);
-});
+])(
+  'a SeaweedFS directory listing that gets 404 is complete only if it is empty: %s',
+  async (_, answer, expected) => {
+    expect(await (await createSetReader('k1', answer))()).toMatchObject(expected);
+  },
+);
 
-test('a final read fails until every listed file is readable, and returns the contents', async () => {
+test('a SeaweedFS final read fails until every listed file is readable, and returns the contents', async () => {
   const files = new Map([[hexName('1'), '1']]);
   const read = await createSetReader('final', (path) => {
     if (path.includes('limit=')) return listingPage(['1', '2']);

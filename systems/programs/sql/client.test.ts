@@ -59,7 +59,7 @@ function start(
   return { sent, client, database, env };
 }
 
-test('a write tries its alternative statements in turn, and recovers from a duplicate key with a savepoint', async () => {
+test('an SQL write tries its alternative statements in turn, and recovers from a duplicate key with a savepoint', async () => {
   const append = [[{ always: 'lock {key}' }, 'a {table}', { savepoint: 'b {value}' }, 'c', 'd']];
   const { sent, client } = start({ changes: { append, begin: ['start {isolation}'] } }, (text) =>
     text === 'a 1' ? { count: 0 } : text === 'b 7' ? failure('23505') : undefined,
@@ -78,7 +78,7 @@ test('a write that changes no row is rolled back', async () => {
   expect(sent.at(-1)).toBe('rollback');
 });
 
-test('a read returns every row, so that a duplicated row reaches the checker', async () => {
+test('an SQL read returns every row, so that a duplicated row reaches the checker', async () => {
   const { client } = start({}, () => ({ count: 2, rows: [{ val: '1,2' }, { val: '1' }] }));
   const read = txn(['r', 'k1', null]);
   expect((await invokeAndWait(client, read)).value).toEqual([['r', 'k1', [1, 2, 1]]]);
@@ -118,7 +118,7 @@ test('a new connection rolls back abandoned prepared transactions, and no others
   expect(sent.filter((text) => text.startsWith('rollback'))).toEqual([`rollback prepared 'faultline_1'`]);
 });
 
-test('a statement form that the server rejects is no longer used, unless the plan names it', async () => {
+test('an SQL statement variant that the server rejects is no longer used, unless the plan names it', async () => {
   const noMerge = (text: string) => (text.startsWith('merge') ? failure('42601') : undefined);
   const { database, env } = start({ statements: 'all' }, noMerge);
   await database.setUp(env);
@@ -130,7 +130,7 @@ test('a statement form that the server rejects is no longer used, unless the pla
 });
 
 test.each([postgres, mysql])(
-  'random subsets of the statement forms of $name vary in size, and together include every form',
+  'random subsets of the SQL statement variants of $name vary in size, and together include every variant',
   ({ catalogue }) => {
     const subsets = Array.from({ length: 200 }, (_, at) =>
       selectForms(catalogue, { ...SETTINGS, statements: 'all', subset: at + 1 }),
@@ -168,7 +168,7 @@ test('a final read goes to the primary, because a standby may lag', async () => 
   expect(await invokeAndWait(client, { ...read, final: true })).toMatchObject({ type: 'ok', node: 'n1' });
 });
 
-test('only a final read waits until its node has caught up', async () => {
+test('the SQL client waits for its node to catch up with replication only before a final read', async () => {
   const { sent, client } = start({ catchUp: 'catch up' });
   const read = txn(['r', 'k3', null]);
   await invokeAndWait(client, read);

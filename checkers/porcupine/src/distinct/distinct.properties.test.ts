@@ -56,8 +56,10 @@ describe.each<Kind>(['fifo', 'lifo', 'bag', 'set'])('%s', (kind) => {
     expect(Math.min(count.valid, count.invalid)).toBeGreaterThan(RUNS / 5);
   };
 
-  test('the verdict of a random history equals that of brute force', LONG_TIMEOUT, () =>
-    agree((random) => anyHistory(kind, random)),
+  test(
+    'the linearizability algorithm for distinct elements agrees with brute force on random histories',
+    LONG_TIMEOUT,
+    () => agree((random) => anyHistory(kind, random)),
   );
 
   test(

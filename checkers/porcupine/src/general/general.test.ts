@@ -116,7 +116,7 @@ test("the general search finds a violation even if the model's hints are wrong",
   expect(checkOperations(lying, history, { algorithm: 'general' }).verdict).toBe('invalid');
 });
 
-test('the size of a memo entry does not depend on the length of the history', () => {
+test('the size of a memoization entry of the linearizability search does not depend on the length of the history', () => {
   const one = { get: 1, put: 1, cas: 0, append: 0, delete: 0 };
   const history = simulate({ seed: 1, operations: 20_000, clients: 5, keys: 1, weights: one, unknown: 0 });
   const { verdict } = checkOperations(kv(), history, { algorithm: 'general', memory: 2e7 });
@@ -163,7 +163,7 @@ test(
   },
 );
 
-test('identical operations with unknown outcomes cost no more than one', () => {
+test('identical operations with unknown outcomes cost the linearizability search no more than one does', () => {
   const lost = Array.from({ length: 30 }, (_, id) => {
     return { id, process: id, input: 1, output: undefined, call: 0, return: Infinity };
   });

@@ -35,7 +35,7 @@ describe.each(Object.keys(models))('%s', (name) => {
   );
   const states = reachableStates(model, domain.inputs, 4);
 
-  test('the effect and purity hints agree with step in every state reachable in four steps', () => {
+  test("each model's effect and purity hints agree with its step function in every state reachable in four steps", () => {
     for (const { input, output } of steps) {
       const effect = model.effect?.(input, output);
       const pure = model.pure?.(input, output) === true;
@@ -50,7 +50,7 @@ describe.each(Object.keys(models))('%s', (name) => {
     }
   });
 
-  test('equal states have equal hashes and the same text', () => {
+  test('equal states of a built-in model have equal hashes and the same text', () => {
     const all = reachableStates(model, domain.inputs, 3, false);
     for (const [i, a] of all.entries()) {
       const b = all[(i * 7919) % all.length];
@@ -64,7 +64,7 @@ describe.each(Object.keys(models))('%s', (name) => {
     }
   });
 
-  test('an unknown output is always legal, and reaches the states of all legal outputs', () => {
+  test('every built-in model accepts an unknown output, which reaches the states of all legal outputs', () => {
     for (const { input, output } of steps) {
       for (const from of states) {
         const unknown = model.step(from, input, undefined);
@@ -76,7 +76,7 @@ describe.each(Object.keys(models))('%s', (name) => {
     }
   });
 
-  test('the verdict of a random history equals that of brute force', () => {
+  test('for every built-in model, the verdict of a random history equals that of brute force', () => {
     const random = new Random(SEED);
     let invalid = 0;
     for (let i = 0; i < HISTORY_COUNT; i++) {
@@ -89,14 +89,17 @@ describe.each(Object.keys(models))('%s', (name) => {
     expect(invalid).toBeLessThan((HISTORY_COUNT * 9) / 10);
   });
 
-  test.skipIf(!model.collection)('the collection hints agree with step', () => {
-    const random = new Random(SEED);
-    for (let i = 0; i < HISTORY_COUNT; i++) {
-      const path = Array.from({ length: 8 }, () => steps[random.int(steps.length)]!);
-      const operations = path.map(({ input, output }) => [input, output] as const);
-      expect(firstDisagreement(model, operations), JSON.stringify(path)).toBe(-1);
-    }
-  });
+  test.skipIf(!model.collection)(
+    "a collection model's hints to the checker agree with its step function",
+    () => {
+      const random = new Random(SEED);
+      for (let i = 0; i < HISTORY_COUNT; i++) {
+        const path = Array.from({ length: 8 }, () => steps[random.int(steps.length)]!);
+        const operations = path.map(({ input, output }) => [input, output] as const);
+        expect(firstDisagreement(model, operations), JSON.stringify(path)).toBe(-1);
+      }
+    },
+  );
 
   test.skipIf(!model.keyOf)('the online check of random histories agrees with the offline check', () => {
     const random = new Random(SEED);

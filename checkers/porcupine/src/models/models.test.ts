@@ -67,7 +67,7 @@ describe.each([
     return next === ILLEGAL ? from : next;
   };
 
-  test('equal states have equal hashes', () => {
+  test('equal states of a model have equal hashes', () => {
     fc.assert(
       fc.property(state, state, (a, b) => {
         expect(model.equal!(a, b)).toBe(model.describeState!(a) === model.describeState!(b));
@@ -77,7 +77,7 @@ describe.each([
     );
   });
 
-  test('non-empty states with the same description are equal', () => {
+  test('non-empty model states with the same description are equal', () => {
     fc.assert(
       fc.property(state, state, (a, b) => {
         const text = model.text?.(a);
@@ -87,7 +87,7 @@ describe.each([
     );
   });
 
-  test('the effect hints agree with the step function', () => {
+  test("a model's hints about the effects of operations agree with its step function", () => {
     fc.assert(
       fc.property(state, input, anyOutput, (from, step, answer) => {
         const effect = model.effect!(step, answer)!;
@@ -127,7 +127,7 @@ describe('updates of a key', () => {
     return state;
   };
 
-  test('appending a string gives the same state as putting it', () => {
+  test('in the kv model, appending a string gives the same state as putting it', () => {
     fc.assert(
       fc.property(shortString, shortString, (a, b) => {
         const appended = append(put(a), b);
@@ -137,7 +137,7 @@ describe('updates of a key', () => {
     );
   });
 
-  test('the earlier states that `lineage` lists after appends include all those that it listed before them', () => {
+  test("the kv model's list of states that can precede a value (`lineage`) keeps its earlier entries after appends", () => {
     fc.assert(
       fc.property(anyValue, fc.array(shortString, { maxLength: 3 }), (start, added) => {
         const from = put(start);
@@ -153,7 +153,7 @@ describe('updates of a key', () => {
     );
   });
 
-  test('the effect of an append is visible in every state that further appends produce', () => {
+  test('in the kv model, the effect of an append is visible in every state that further appends produce', () => {
     fc.assert(
       fc.property(
         anyValue,

@@ -101,7 +101,7 @@ describe('nondeterministic states', () => {
     expectSameLegalSequences(modelOf('fenced-mutex'), { holder: null, last: -1 }, next, step, 10);
   });
 
-  test('an ID generated with an unknown outcome can only be one that was still unused', () => {
+  test('in the unique-ID model, an ID generated with an unknown outcome can only be one that was still unused', () => {
     const ids = Array.from({ length: 14 }, (_, id) => id);
     const next: NondeterministicStep<readonly number[]> = (given, { answer }) =>
       ids

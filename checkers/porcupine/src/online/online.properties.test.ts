@@ -175,17 +175,25 @@ describe('histories of a correct store', () => {
     { operations: 300, clients: 5, keys: 1, unknown: 0.05, values: 4 },
   ];
 
-  test('a history of a correct store stays valid after every completion', { tags: ['deep'] }, () => {
-    for (const [seed, size] of sizes.entries()) {
-      const history = simulate({ ...size, seed, weights: { get: 5, put: 3, cas: 2, append: 0, delete: 1 } });
-      const checker = online(kv());
-      for (const event of eventsOf(history)) expect(checker.push(event)).toBeUndefined();
-      const { verdict, keys } = checker.verdict();
-      expect(verdict).toBe('valid');
-      const completions = history.filter((operation) => operation.return !== Infinity).length;
-      expect(keys.reduce((sum, { explained }) => sum + explained, 0)).toBe(completions);
-    }
-  });
+  test(
+    'the online check finds the history of a correct store valid after every completion',
+    { tags: ['deep'] },
+    () => {
+      for (const [seed, size] of sizes.entries()) {
+        const history = simulate({
+          ...size,
+          seed,
+          weights: { get: 5, put: 3, cas: 2, append: 0, delete: 1 },
+        });
+        const checker = online(kv());
+        for (const event of eventsOf(history)) expect(checker.push(event)).toBeUndefined();
+        const { verdict, keys } = checker.verdict();
+        expect(verdict).toBe('valid');
+        const completions = history.filter((operation) => operation.return !== Infinity).length;
+        expect(keys.reduce((sum, { explained }) => sum + explained, 0)).toBe(completions);
+      }
+    },
+  );
 
   const mixes: readonly SimulationSettings['weights'][] = [
     { get: 1, put: 1, cas: 0, append: 0, delete: 0 },
@@ -194,7 +202,7 @@ describe('histories of a correct store', () => {
     { get: 2, put: 2, cas: 4, append: 1, delete: 1 },
   ];
 
-  test('with one changed output, the verdict matches the offline check and comes at the first invalid prefix', () => {
+  test('with one changed output, the online verdict matches the offline check and comes at the first invalid prefix', () => {
     let invalid = 0;
     for (let seed = 0; seed < caseCount(1000); seed++) {
       const random = new Random(seed);

@@ -35,16 +35,16 @@ function expectNoViolation(events: readonly RegisterEvent[]): void {
 }
 
 describe('a violation is named with the event that completes it', () => {
-  test('a stale read is reported at its completion', () =>
+  test('the online check reports a stale read at its completion', () =>
     expectViolation(
       [write(0, 1), returns(0), write(1, 2), returns(1), read(2), returns(2, { value: 1 })],
       2,
     ));
 
-  test('a long-running read may return a value from the start of its interval', () =>
+  test('in the online check, a long-running read may return a value from the start of its interval', () =>
     expectNoViolation([read(0), write(1, 1), returns(1), write(2, 2), returns(2), returns(0, { value: 1 })]));
 
-  test('a write of unknown outcome may take effect later', () =>
+  test('in the online check, a write of unknown outcome may take effect later', () =>
     expectNoViolation([
       write(0, 1),
       unknownOutcome(0),
@@ -54,7 +54,7 @@ describe('a violation is named with the event that completes it', () => {
       returns(2, { value: 1 }),
     ]));
 
-  test('a write of unknown outcome takes effect only once', () =>
+  test('in the online check, a write of unknown outcome takes effect only once', () =>
     expectViolation(
       [write(0, 1), unknownOutcome(0), write(1, 2), read(2), returns(2, { value: 1 }), returns(1)].concat([
         read(3),
@@ -65,10 +65,10 @@ describe('a violation is named with the event that completes it', () => {
       4,
     ));
 
-  test('a read of a write that fails later is reported at the failure', () =>
+  test('the online check reports a read of a write that fails later at the moment of that failure', () =>
     expectViolation([write(0, 1), read(1), returns(1, { value: 1 }), fail(0)], 0));
 
-  test('a read of a write that had already failed is reported at the read', () =>
+  test('the online check reports a read of a write that had already failed as soon as the read completes', () =>
     expectViolation([write(0, 1), fail(0), read(1), returns(1, { value: 1 })], 1));
 
   test('a failed write that no read observed is not a violation', () =>
@@ -85,7 +85,7 @@ describe('a violation is named with the event that completes it', () => {
     expectViolation([call(0, { f: 'cas', key: 'x', value: [null, 1] }), returns(0, { ok: false })], 0));
 });
 
-test('checking ends for an invalid key and continues for the others', () => {
+test('the online check ends for an invalid key and continues for the others', () => {
   const checker = online(register());
   const events = [read(0), returns(0, { value: 1 }), read(1), returns(1, { value: 2 })];
   events.push(read(2, 'y'), returns(2, { value: null }), read(3, 'y'), returns(3, { value: 3 }));
@@ -103,7 +103,7 @@ test('checking ends for an invalid key and continues for the others', () => {
   });
 });
 
-test('a malformed history is rejected', () => {
+test('the online check rejects a malformed history', () => {
   const checker = online(register());
   checker.push(read(0));
   expect(() => checker.push(read(0))).toThrow(MalformedHistory);
@@ -120,7 +120,7 @@ describe('limits of the online check', () => {
       output === undefined || output === state ? state + String(input) : ILLEGAL,
   };
 
-  test('exceeding the limit on search configurations gives unknown, with the cause', () => {
+  test('the online check gives unknown, with the cause, if it exceeds its limit on search configurations', () => {
     const checker = online(bag, { maxConfigurations: 50, chunk: 4 });
     for (let id = 0; id < 30; id++) {
       checker.push({ kind: 'call', id, process: id, input: id });
@@ -137,7 +137,7 @@ describe('limits of the online check', () => {
     expect(reason?.costly.length).toBeGreaterThan(0);
   });
 
-  test('an operation that is pending too long counts as unknown, and its return makes the verdict unknown', () => {
+  test('the online check treats an operation that is pending too long as indeterminate, and gives unknown if it then returns', () => {
     const checker = online(register(), { memory: 100_000 });
     checker.push(read(0));
     for (let id = 1; id < 2000; id++) {

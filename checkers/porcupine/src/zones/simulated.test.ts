@@ -30,33 +30,37 @@ const WEIGHTS = {
 } satisfies Record<string, SimulationSettings['weights']>;
 
 describe.each(Object.entries(WEIGHTS))('%s', (name, weights) => {
-  test('the zones algorithm agrees with the search on generated histories', { timeout: 600_000 }, () => {
-    const random = new Random(Number(process.env['ZONES_SEED'] ?? 1));
-    const tally = { valid: 0, invalid: 0, undecided: 0, unsearched: 0 };
-    for (let run = 0; run < RUNS; run++) {
-      const simulated = simulate({
-        seed: random.int(2 ** 31),
-        operations: 10 + random.int(random.pick([30, 300])),
-        clients: 2 + random.int(random.pick([4, 20])),
-        keys: 1,
-        weights,
-        unknown: random.pick([0, 0.05, 0.2, 0.5]),
-      });
-      const history = withChangedResults(simulated, random.int(3), random);
-      const answer = runAlgorithm(zones, history);
-      tally[answer.kind]++;
-      if (answer.kind === 'undecided') continue;
-      if (answer.kind === 'valid') expect(verifyWitness(kv(), history, answer.witness)).toBeUndefined();
-      else {
-        const searched = runAlgorithm(jit, history);
-        if (searched.kind === 'undecided') tally.unsearched++;
-        else expect(searched.kind, JSON.stringify(history)).toBe('invalid');
+  test(
+    'the zones algorithm for linearizability agrees with the search on generated histories',
+    { timeout: 600_000 },
+    () => {
+      const random = new Random(Number(process.env['ZONES_SEED'] ?? 1));
+      const tally = { valid: 0, invalid: 0, undecided: 0, unsearched: 0 };
+      for (let run = 0; run < RUNS; run++) {
+        const simulated = simulate({
+          seed: random.int(2 ** 31),
+          operations: 10 + random.int(random.pick([30, 300])),
+          clients: 2 + random.int(random.pick([4, 20])),
+          keys: 1,
+          weights,
+          unknown: random.pick([0, 0.05, 0.2, 0.5]),
+        });
+        const history = withChangedResults(simulated, random.int(3), random);
+        const answer = runAlgorithm(zones, history);
+        tally[answer.kind]++;
+        if (answer.kind === 'undecided') continue;
+        if (answer.kind === 'valid') expect(verifyWitness(kv(), history, answer.witness)).toBeUndefined();
+        else {
+          const searched = runAlgorithm(jit, history);
+          if (searched.kind === 'undecided') tally.unsearched++;
+          else expect(searched.kind, JSON.stringify(history)).toBe('invalid');
+        }
       }
-    }
-    if (process.env['ZONES_RUNS']) process.stdout.write(`${name}: ${JSON.stringify(tally)}\n`);
-    expect(tally.invalid).toBeGreaterThan(RUNS / 20);
-    expect(tally.valid + tally.invalid).toBeGreaterThan(RUNS / 2);
-  });
+      if (process.env['ZONES_RUNS']) process.stdout.write(`${name}: ${JSON.stringify(tally)}\n`);
+      expect(tally.invalid).toBeGreaterThan(RUNS / 20);
+      expect(tally.valid + tally.invalid).toBeGreaterThan(RUNS / 2);
+    },
+  );
 });
 
 function runAlgorithm(make: MakeAlgorithm, history: readonly KvOperation[]): AlgorithmResult {

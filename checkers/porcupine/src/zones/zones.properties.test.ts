@@ -48,16 +48,20 @@ const OPERATION_MIXES: Readonly<Record<string, OperationWeights>> = {
 };
 
 describe.each(Object.entries(OPERATION_MIXES))('%s', (_, mix) => {
-  test('the zones algorithm agrees with brute force on small random histories', { timeout: 600_000 }, () => {
-    const random = new Random(Number(process.env['ZONES_SEED'] ?? 1));
-    const tally = { valid: 0, invalid: 0, undecided: 0 };
-    for (let run = 0; run < RUNS; run++) {
-      if (mix.append === 0 && run % 2)
-        expectBruteForceAgrees(register(), smallHistory(random, mix, register()), tally);
-      else expectBruteForceAgrees(kv(), smallHistory(random, mix, kv()), tally);
-    }
-    if (process.env['ZONES_RUNS']) process.stdout.write(`${_}: ${JSON.stringify(tally)}\n`);
-    expect(tally.valid).toBeGreaterThan(RUNS / 20);
-    expect(tally.invalid).toBeGreaterThan(RUNS / 20);
-  });
+  test(
+    'the zones algorithm for linearizability agrees with brute force on small random histories',
+    { timeout: 600_000 },
+    () => {
+      const random = new Random(Number(process.env['ZONES_SEED'] ?? 1));
+      const tally = { valid: 0, invalid: 0, undecided: 0 };
+      for (let run = 0; run < RUNS; run++) {
+        if (mix.append === 0 && run % 2)
+          expectBruteForceAgrees(register(), smallHistory(random, mix, register()), tally);
+        else expectBruteForceAgrees(kv(), smallHistory(random, mix, kv()), tally);
+      }
+      if (process.env['ZONES_RUNS']) process.stdout.write(`${_}: ${JSON.stringify(tally)}\n`);
+      expect(tally.valid).toBeGreaterThan(RUNS / 20);
+      expect(tally.invalid).toBeGreaterThan(RUNS / 20);
+    },
+  );
 });

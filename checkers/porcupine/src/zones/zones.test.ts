@@ -318,16 +318,19 @@ describe.each([
   ['register', register() as Model, REGISTER_CASES],
   ['kv', kv() as Model, KV_CASES],
 ] as const)('%s', (_, model, rows) => {
-  test.each(rows)('the zones algorithm gives the expected result: %s', (_name, expected, drawing) => {
-    const history = timeline(drawing);
-    const answer = zones(model, { operations: history }, new Budget({})).run();
-    const said =
-      answer.kind === 'invalid'
-        ? answer.suspects!.toSorted((a, b) => a - b)
-        : answer.kind === 'undecided'
-          ? answer.why
-          : 'valid';
-    expect(said).toEqual(expected);
-    if (answer.kind === 'valid') expect(verifyWitness(model, history, answer.witness)).toBeUndefined();
-  });
+  test.each(rows)(
+    'the zones algorithm for linearizability gives the expected result: %s',
+    (_name, expected, drawing) => {
+      const history = timeline(drawing);
+      const answer = zones(model, { operations: history }, new Budget({})).run();
+      const said =
+        answer.kind === 'invalid'
+          ? answer.suspects!.toSorted((a, b) => a - b)
+          : answer.kind === 'undecided'
+            ? answer.why
+            : 'valid';
+      expect(said).toEqual(expected);
+      if (answer.kind === 'valid') expect(verifyWitness(model, history, answer.witness)).toBeUndefined();
+    },
+  );
 });

@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import { mockServer } from '../../testing/mock.ts';
 import { postgres } from './index.ts';
 
-test('a connection uses the given local address', async () => {
+test('a PostgreSQL connection binds to the given local address', async () => {
   let from: string | undefined;
   const { port } = await mockServer((_, socket) => {
     from = socket.remoteAddress;
