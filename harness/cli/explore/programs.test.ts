@@ -43,11 +43,13 @@ describe.skipIf(!works)('a server that does not sync', () => {
     'a server that does not sync loses a write, and the shrunk run is retried in real time',
     DEEP_TEST_OPTIONS,
     async () => {
-      const found = await explore('--seeds', '12', '--jobs', '1');
+      // With few keys, whether a read comes before the lost value is overwritten would depend on real time.
+      const found = await explore('--seeds', '12', '--jobs', '1', '--set', 'explore.keys=[100]');
       expect(found).toMatchObject({ exitCode: 1, failures: [{ checker: 'linearizable' }] });
       expect(found.marks).toMatchObject([{ mark: 'started' }]);
       const args = ['--host', 'netns', '--budget', '20s', '--confirm', '1', '--json'];
       const shrunk = await faultline('shrink', found.recorded[0]!.folder, ...args);
+      expect(shrunk.exitCode, shrunk.stderr).toBe(0);
       const { report } = JSON.parse(shrunk.stdout) as { report: ShrinkReport };
       expect(report.to.faults).toBeLessThanOrEqual(report.from.faults);
       expect(report.confirmation).toMatchObject({ host: 'netns', runs: 1 });
