@@ -46,7 +46,9 @@ export const delay: Fault<DelayEntry, z.infer<typeof effectSchema>> = {
   async aim({ links, delay, jitter }, { host }) {
     const slowed = linksOf(links, host.nodes);
     if (slowed.length === 0) return { skipped: `no links between ${host.nodes.length} nodes` };
-    const about = `${linkSetText(links)} +${delay}${jitter > 0 ? `–${delay + jitter}` : ''} ms`;
+    // The sum of two decimal fractions can have a binary rounding error.
+    const longest = Number((delay + jitter).toPrecision(15));
+    const about = `${linkSetText(links)} +${delay}${jitter > 0 ? `–${longest}` : ''} ms`;
     return { effect: { fault: 'delay', about, links: slowed, delay, jitter } };
   },
 

@@ -338,3 +338,13 @@ test('a replayed fault on a node that this run lacks is recorded as failed', asy
     { process: 'nemesis-3', f: 'crash.start' },
   ]);
 });
+
+test('a delay with a fractional jitter is described without a rounding error', async () => {
+  const scene = new NemesisFixture(3000);
+  await scene.run([
+    { fault: 'delay', links: 'clients', delay: 15, jitter: 9.38, timing: { kind: 'always' } },
+  ]);
+  expect(scene.recordsOf('ok', 'delay.start')[0]).toMatchObject({
+    value: { about: 'links of clients +15–24.38 ms' },
+  });
+});
