@@ -210,9 +210,9 @@ describe('in the installed package', { tags: ['deep'] }, () => {
   test('the documented status rule reports only a leader that commits an entry of an earlier term', async () => {
     const before = "const before = { role: 'leader', term: 3, commit: 1 };";
     const calls =
-      'for (const commitTerm of [3, 2]) console.log(commitsOwnTerm({ ...before, commit: 2, commitTerm }, before));';
+      'for (const commitTerm of [3, undefined, 2]) console.log(commitsOwnTerm({ ...before, commit: 2, commitTerm }, before));';
     expect(await script(exampleCodeOf('statusRule'), before, calls)).toBe(
-      'undefined\nthe leader of term 3 committed up to an entry of term 2',
+      'undefined\nundefined\nthe leader of term 3 committed up to an entry of term 2',
     );
   });
 
