@@ -78,7 +78,7 @@ export class AtFileOperation implements Mutator {
         Object.assign(target, { isOpen: false, tries: target.tries + 1 });
       },
       onOutcome: ({ observed }) => {
-        // A second try of a repeatable run would miss the sequence again.
+        // Retry only in real time: a deterministic run would miss the sequence again.
         if (observed?.wasMomentHit === false) target.isOpen = !isRepeatable && target.tries < MAX_TRIES;
       },
     };

@@ -24,7 +24,7 @@ interface FunctionTarget {
   tries: number;
   /** The latest run that first entered it while faults were possible. */
   parent?: Candidate;
-  /** When the parent first entered it, in ms of the history. */
+  /** The history time at which `parent` first entered the function, in ms. */
   time?: number;
 }
 

@@ -50,7 +50,7 @@ export class Stops {
     throwIfError('setitimer', sys.setitimer(0, encodeLongs(0, WATCH_INTERVAL, 0, WATCH_INTERVAL), null));
   }
 
-  /** Makes the watchdog's next check come early. */
+  /** Schedules the watchdog's next check after `EARLY_CHECK` instead of the usual interval. */
   checkSoon(): void {
     sys.setitimer(0, encodeLongs(0, WATCH_INTERVAL, 0, EARLY_CHECK), null);
   }
