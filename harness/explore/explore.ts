@@ -18,7 +18,7 @@ import { Failures } from './failures.ts';
 import { onFallback } from './fallback.ts';
 import { VariationCoverage } from './variation-coverage.ts';
 import { withoutPart } from './omissions.ts';
-import { folderOf, hasRestart, type JudgedSeed, type SeedOutcome } from './outcome.ts';
+import { folderOf, type JudgedSeed, type SeedOutcome } from './outcome.ts';
 import { Search, type MutatorResult } from './search/search.ts';
 import type { Space } from './space.ts';
 import { freshCandidate, type Candidate, type Strategy } from './strategy.ts';
@@ -223,7 +223,7 @@ export async function explore(space: Space, options: ExploreOptions): Promise<Ex
       traits.add(candidate, judged, triaged);
     }
     const seed = { seed: plan.seed, folder: folderOf(outcome), ...(variants && { variants }) };
-    const isRestarted = judged !== undefined && hasRestart(judged);
+    const isRestarted = judged?.observed?.hasRestart === true;
     const add = (groups: Failures, causes: readonly Finding[], saved?: string): boolean =>
       causes.length > 0 && groups.add(causes, { ...seed, plan: saved }, groups === failures && isRestarted);
     const hosted = judged?.fallback === undefined ? plan : onFallback(plan, judged.fallback.host);

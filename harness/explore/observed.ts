@@ -5,6 +5,7 @@
 import { templateOf } from '../../checkers/run/log-template.ts';
 import { memberOf } from '../../history/json.ts';
 import { isClientOp, type Op } from '../../history/op.ts';
+import type { FaultName } from '../../nemesis/faults.ts';
 import { kindsOf, type FileTraces } from '../../nemesis/moments/file-trace.ts';
 import { isFileMoment, operationText } from '../../nemesis/moments/moment.ts';
 import { readSummary } from '../hosts/lockstep/comparison.ts';
@@ -24,6 +25,8 @@ export interface RunObservations {
   readonly writes?: readonly string[];
   /** Whether a fault started at a file operation. */
   readonly wasMomentHit: boolean;
+  /** Whether a fault stopped a node and started it again, during start-up or later. */
+  readonly hasRestart?: boolean;
   /** When the first operation was invoked, in ms of the history. */
   readonly start?: number;
   /** The number of steps, if the run was in lockstep. */
@@ -38,6 +41,8 @@ const MAX_TEMPLATES = 300;
 const MAX_LINES = 50_000;
 /** The start of a log line identifies the log statement that printed the line; the rest is mostly data. */
 const TEMPLATE_LENGTH = 60;
+const RESTART_FAULTS: readonly FaultName[] = ['crash', 'power-loss', 'shutdown', 'upgrade'];
+const RESTART_OPERATIONS = new Set(RESTART_FAULTS.map((fault) => `${fault}.start`));
 
 /** `time` is the planned length of the workload, in ms. */
 export function observeRun(path: string, { history, schedule }: TrialRun, time: number): RunObservations {
@@ -48,9 +53,15 @@ export function observeRun(path: string, { history, schedule }: TrialRun, time: 
     ...findOperationSequences(traces, time),
     writes: kindsOf(traces).flatMap((kind) => (kind.operation === 'write' ? operationText(kind) : [])),
     wasMomentHit: schedule.some(({ on }) => on !== undefined && isFileMoment(on)),
+    hasRestart: history.some(isRestartFault),
     start: (history.find(isClientOp)?.time ?? 0) / 1e6,
     steps: readSummary(path)?.steps,
   };
+}
+
+/** The history is used because the schedule omits the faults of `startup`. */
+function isRestartFault({ type, f, value }: Op): boolean {
+  return type !== 'invoke' && RESTART_OPERATIONS.has(f) && memberOf(value, 'skipped') === undefined;
 }
 
 function extractLogTemplates(lines: Iterable<string>): ReadonlySet<string> {

@@ -1,7 +1,6 @@
 /** Outcome of one seed. Kept small, so that it is cheap to send between threads and to store by the thousand. */
 import type { NonVacuityDetails } from '../../checkers/run/non-vacuity.ts';
 import type { Verdict } from '../../checkers/types.ts';
-import type { FaultName } from '../../nemesis/faults.ts';
 import { kindOf, type Finding } from '../findings/finding.ts';
 import type { RunCoverage } from '../hosts/lockstep/coverage/run-coverage.ts';
 import { findingsOf } from '../judge/findings.ts';
@@ -48,7 +47,6 @@ export interface JudgedSeed {
   readonly omitted?: { readonly part: 'startup' | 'functions'; readonly why: string };
 }
 
-const RESTART_FAULTS: readonly FaultName[] = ['crash', 'power-loss', 'shutdown', 'upgrade'];
 /** Checks that are often unknown only because another is. */
 const SECONDARY_CHECKS = ['non-vacuity', 'recovery'];
 
@@ -85,11 +83,6 @@ export function outcomeOf(run: TrialRun, time = Infinity): SeedOutcome {
     ...(run.code && { code: run.code }),
     ...(recording && { observed: observeRun(recording.folder, run, time) }),
   };
-}
-
-/** Returns whether a fault stopped a node of a program and started it again. */
-export function hasRestart({ observed, faults = [] }: JudgedSeed): boolean {
-  return observed !== undefined && RESTART_FAULTS.some((fault) => faults.includes(fault));
 }
 
 /** Returns the run folder that was kept for a seed, if any. */
