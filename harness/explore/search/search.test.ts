@@ -33,12 +33,12 @@ time: 10s
 `;
 
 /** Skips the validation of generated plans, which takes most of the time. */
-function spaceWith(text = ''): Space {
+function spaceWith(text = '', host: Plan['host'] = 'lockstep'): Space {
   const resolve: SwarmOptions['resolve'] = (set) => resolvePlan(SERVER + text, 'p.yaml', { set }, catalogue);
   const resolved = resolve([]);
   if ('problems' in resolved) throw new Error(formatProblems(resolved.problems));
   return {
-    ...buildSwarmSpace(resolved.plan, { catalogue, host: 'lockstep', resolve }),
+    ...buildSwarmSpace(resolved.plan, { catalogue, host, resolve }),
     whyInvalid: () => undefined,
   };
 }
@@ -312,7 +312,12 @@ describe('step limits', () => {
   test('explore limits each later seed to four times the median number of scheduler steps, despite one extreme outlier', () => {
     const storm: Answer = { virtual: 12_000, observed: { steps: 9e6 } };
     const plans = searched('', 6, ({ seed }) => (seed === 1 ? storm : usual));
-    expect(plans.map(({ maxSteps }) => maxSteps)).toEqual([undefined, ...Array<number>(5).fill(200_000)]);
+    expect(plans.map(({ maxSteps }) => maxSteps)).toEqual([500_000, ...Array<number>(5).fill(200_000)]);
+  });
+
+  test('if the step limit ends the first seed early, the next limit is four times its steps, not four times its rate', () => {
+    const plans = searched('', 2, () => ({ virtual: 1000, observed: { steps: 500_000 } }));
+    expect(plans.map(({ maxSteps }) => maxSteps)).toEqual([500_000, 2_000_000]);
   });
 
   test("explore keeps the plan's own limit on scheduler steps", () => {
@@ -322,8 +327,9 @@ describe('step limits', () => {
   });
 
   test('explore sets no limit on scheduler steps for seeds that run in real time', () => {
-    const plans = searched('', 3, () => ({ virtual: 12_000, observed: { steps: undefined } }));
-    expect(plans.filter(({ maxSteps }) => maxSteps !== undefined)).toEqual([]);
+    const search = new Search(spaceWith('', 'netns'), new Set());
+    const plans = plansOf(search, 3, () => ({ virtual: 12_000, observed: { steps: undefined } }));
+    expect(plans.map(({ host, maxSteps }) => [host, maxSteps])).toEqual(Array(3).fill(['netns', undefined]));
   });
 });
 

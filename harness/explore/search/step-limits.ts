@@ -1,5 +1,6 @@
 /** Limits the steps of each seed by those of earlier seeds, so that one storm of messages cannot use up a campaign. */
 import { roundToThreeDigits } from '../../faults/draw.ts';
+import { canHoldThreads } from '../../plan/holds-field.ts';
 import type { JudgedSeed } from '../outcome.ts';
 import type { Candidate } from '../strategy.ts';
 
@@ -7,6 +8,8 @@ import type { Candidate } from '../strategy.ts';
 const ALLOWED_FACTOR = 4;
 /** A run below this many steps costs a few seconds, so ending it early would save little. */
 const MIN_LIMIT = 100_000;
+/** The limit of a seed without similar earlier ones. If it is too low for the program, the next limit is higher. */
+const FIRST_LIMIT = 500_000;
 const MAX_SAMPLES = 25;
 
 export class StepLimits {
@@ -16,14 +19,17 @@ export class StepLimits {
   add(candidate: Candidate, { observed, virtual }: JudgedSeed): void {
     if (observed?.steps === undefined || !(virtual > 0)) return;
     const key = keyOf(candidate);
-    this.#rates.set(key, [...(this.#rates.get(key) ?? []), observed.steps / virtual].slice(-MAX_SAMPLES));
+    // A seed that its limit ended early must not raise the next limit to the full cost of its storm.
+    const rate = observed.steps / Math.max(virtual, candidate.plan.time);
+    this.#rates.set(key, [...(this.#rates.get(key) ?? []), rate].slice(-MAX_SAMPLES));
   }
 
-  /** Returns the candidate unchanged if the user has set a limit, or if no similar seed has run in lockstep. */
+  /** Returns the candidate unchanged if the user has set a limit, or if its host does not count steps. */
   apply(candidate: Candidate): Candidate {
     const { space, plan } = candidate;
+    if (space.base.maxSteps !== undefined || !canHoldThreads(plan.host)) return candidate;
     const rates = this.#rates.get(keyOf(candidate));
-    if (rates === undefined || space.base.maxSteps !== undefined) return candidate;
+    if (rates === undefined) return { ...candidate, plan: { ...plan, maxSteps: FIRST_LIMIT } };
     const median = rates.toSorted((a, b) => a - b)[(rates.length - 1) >> 1]!;
     const maxSteps = Math.max(MIN_LIMIT, roundToThreeDigits(ALLOWED_FACTOR * median * plan.time));
     return { ...candidate, plan: { ...plan, maxSteps } };
