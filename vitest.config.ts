@@ -1,6 +1,6 @@
 import { defineConfig } from 'vitest/config';
 import { fromBuild } from './testing/from-build.ts';
-import { ByDuration } from './testing/sequencer.ts';
+import { DurationSequencer } from './testing/sequencer.ts';
 
 const TEST_FILES = '**/*.test.{ts,tsx}';
 const EXCLUDED = ['**/dist/**', '**/node_modules/**'];
@@ -8,7 +8,7 @@ const EXCLUDED = ['**/dist/**', '**/node_modules/**'];
 const ISOLATED_TESTS = `harness/hosts/!(sim|stdio)/${TEST_FILES}`;
 
 /** `npm run test:deep` runs the tests that `npm test` omits, and the property tests with all their cases. */
-const isDeep = process.env['FAULTLINE_TESTS'] === 'deep';
+const isDeepTestRun = process.env['FAULTLINE_TESTS'] === 'deep';
 
 export default defineConfig({
   test: {
@@ -25,9 +25,9 @@ export default defineConfig({
         description: 'Uses `caseCount(n)`: fewer cases in `npm test`, all in the deep run.',
       },
     ],
-    tagsFilter: [isDeep ? 'deep or drawn' : 'not deep'],
-    env: { FAULTLINE_TESTS: isDeep ? 'deep' : 'quick' },
-    sequence: { sequencer: ByDuration },
+    tagsFilter: [isDeepTestRun ? 'deep or drawn' : 'not deep'],
+    env: { FAULTLINE_TESTS: isDeepTestRun ? 'deep' : 'quick' },
+    sequence: { sequencer: DurationSequencer },
     globalSetup: './testing/from-build.ts',
     setupFiles: ['./testing/same-draws.ts', './testing/same-surroundings.ts'],
     reporters: ['default', './testing/closing-line.reporter.ts'],

@@ -9,7 +9,7 @@ import { mkdirSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { cases, type Case } from './check/cases.ts';
-import { Files } from './check/files.ts';
+import { HistoryFiles } from './check/files.ts';
 import { measure, type CaseMeasurement } from './check/measure.ts';
 import { missedGoalLines, formatRow, HEADER_ROW } from './check/table.ts';
 
@@ -59,7 +59,7 @@ async function runBenchmark(options: BenchOptions): Promise<void> {
   for (const signal of ['SIGINT', 'SIGTERM'] as const) process.once(signal, () => process.exit(130));
 
   if (options.keep !== undefined) mkdirSync(options.keep, { recursive: true });
-  const files = new Files(options.keep ?? folder, options.keep !== undefined);
+  const files = new HistoryFiles(options.keep ?? folder, options.keep !== undefined);
   const limits = { seconds: options.seconds, bytes: options.memory * 1e9 };
   const means = {
     files,

@@ -40,8 +40,8 @@ const HIGH_RATE_OPTIONS = ['workload.rate=1000/s', 'workload.clients=32', 'nemes
   '--set',
   one,
 ]);
-const perSeed = (seeds: number) => (cpu: number) => `${((cpu / seeds) * 1000).toFixed(0)} ms`;
-const perSecond = (cpu: number): string => (countOperations() / cpu).toFixed(0);
+const cpuPerSeedFormatter = (seeds: number) => (cpu: number) => `${((cpu / seeds) * 1000).toFixed(0)} ms`;
+const formatOpsPerSecond = (cpu: number): string => (countOperations() / cpu).toFixed(0);
 /** Turns off what searches do by default to find races and to steer. */
 const PLAIN_OPTIONS = ['--no-holds', '--no-coverage', '--cpus', '1'];
 
@@ -57,29 +57,33 @@ const CASES: readonly Case[] = [
   {
     name: 'a seed of exec on a C program',
     args: 'exec --seeds 200 -- ./program'.split(' '),
-    formatCpu: perSeed(200),
+    formatCpu: cpuPerSeedFormatter(200),
   },
   {
     name: 'a seed of three etcd members, 5 s at 40/s',
     args: exploreArguments('./etcd.yaml', 12),
-    formatCpu: perSeed(12),
+    formatCpu: cpuPerSeedFormatter(12),
   },
   {
     name: 'a seed of three etcd members, without holds or coverage, on one processor',
     args: [...exploreArguments('./etcd.yaml', 12), ...PLAIN_OPTIONS],
-    formatCpu: perSeed(12),
+    formatCpu: cpuPerSeedFormatter(12),
     skipsBaseline: true,
   },
-  { name: 'a seed of the Redis swarm', args: exploreArguments('redis', 12), formatCpu: perSeed(12) },
+  {
+    name: 'a seed of the Redis swarm',
+    args: exploreArguments('redis', 12),
+    formatCpu: cpuPerSeedFormatter(12),
+  },
   {
     name: 'operations per CPU second, three etcd members at 40/s, with faults',
     args: 'run ./etcd.yaml --host lockstep --seed 1'.split(' '),
-    formatCpu: perSecond,
+    formatCpu: formatOpsPerSecond,
   },
   {
     name: 'operations per CPU second, three etcd members at 1000/s',
     args: ['run', './etcd.yaml', '--host', 'lockstep', '--seed', '1', ...HIGH_RATE_OPTIONS],
-    formatCpu: perSecond,
+    formatCpu: formatOpsPerSecond,
   },
 ];
 

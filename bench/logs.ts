@@ -11,7 +11,7 @@ import { OperationPairing } from '../checkers/linearizable/operations.ts';
 import { readOps } from '../history/reader.ts';
 import { median } from './check/measure.ts';
 
-const WARM_UP = 40;
+const WARM_UP_ROUNDS = 40;
 const ROUNDS = 41;
 
 await new Command('bench:logs')
@@ -52,11 +52,11 @@ async function measureFiles(
   const recordings = await Promise.all(loading);
   const times = recordings.map((): number[] => []);
   const verdicts: string[] = [];
-  for (let round = 0; round < WARM_UP + ROUNDS; round++) {
+  for (let round = 0; round < WARM_UP_ROUNDS + ROUNDS; round++) {
     recordings.forEach((recording, i) => {
       const start = performance.now();
       verdicts[i] = checkRecording(recording, { longest: false, exhaustive: false }).verdict;
-      if (round >= WARM_UP) times[i]!.push(performance.now() - start);
+      if (round >= WARM_UP_ROUNDS) times[i]!.push(performance.now() - start);
     });
   }
   const sum = times.reduce((before, some) => before + median(some), 0);

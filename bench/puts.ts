@@ -10,7 +10,7 @@ import type { ClientEnv, SystemConfig, SystemTraits } from '../systems/contract.
 import { workloads } from '../workloads/index.ts';
 
 export const CLIENTS = 50;
-const WARM_MS = 2000;
+const WARM_UP_MS = 2000;
 
 /** Acknowledged puts per second over `ms`, after a warm-up. */
 export async function putsPerSecond(
@@ -50,7 +50,7 @@ export async function putsPerSecond(
     },
   });
   load.start();
-  await new Promise((resolve) => setTimeout(resolve, WARM_MS));
+  await new Promise((resolve) => setTimeout(resolve, WARM_UP_MS));
   const [before, from] = [ok, performance.now()];
   await new Promise((resolve) => setTimeout(resolve, ms));
   const rate = (ok - before) / ((performance.now() - from) / 1000);

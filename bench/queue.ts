@@ -17,7 +17,7 @@ import { mergedReport } from '../harness/explore/merged-report.ts';
 import type { SeedOutcome } from '../harness/explore/outcome.ts';
 import type { ExplorationReport } from '../harness/explore/report.ts';
 import { buildSpace } from '../harness/explore/space.ts';
-import { seedThreads, THREAD_MEMORY, type Threads } from '../harness/explore/threads.ts';
+import { seedThreads, THREAD_MEMORY_BYTES, type Threads } from '../harness/explore/threads.ts';
 import { drawVariation, planForVariation } from '../harness/explore/variation.ts';
 import { programVersion } from '../harness/queue/identity.ts';
 import { openServer } from '../harness/queue/redis.ts';
@@ -62,7 +62,7 @@ try {
 async function realSeeds(): Promise<readonly TimedOutcome[]> {
   const { plans, catalogue } = (await loadPlans([PLAN_PATH], {}))!;
   const space = buildSpace(plans[0]!.plan, catalogue);
-  const thread = seedThreads({ threads: 1, limit: 60_000, memory: THREAD_MEMORY });
+  const thread = seedThreads({ threads: 1, limit: 60_000, memory: THREAD_MEMORY_BYTES });
   const { signal } = new AbortController();
   const timed: TimedOutcome[] = [];
   for (let seed = 0; seed < 2 * SAMPLE_COUNT; seed++) {
@@ -96,7 +96,7 @@ async function seedsPerSecond(cores: number): Promise<number> {
       abilities: { faultline: programVersion(), modules: undefined },
       threads,
       startThreads: () => shared,
-      memory: THREAD_MEMORY,
+      memory: THREAD_MEMORY_BYTES,
       idle: Infinity,
       signal: end.signal,
       onEvent: () => undefined,

@@ -89,7 +89,7 @@ async function measurePuts(directory: string): Promise<void> {
   const env = (seed: number): ClientEnv => host.clientEnv(seed);
   for (let round = 0; round < ROUNDS; round++) {
     rates.harness.push(await putsPerSecond(system, config, env, directory, DURATION_MS));
-    rates.bare.push(await barePuts(env));
+    rates.bare.push(await measureBaselinePuts(env));
   }
   await host.stop();
   const ratios = rates.harness.map((rate, round) => rate / rates.bare[round]!);
@@ -100,7 +100,7 @@ async function measurePuts(directory: string): Promise<void> {
 }
 
 /** Returns the puts per second of a loop without generator or history, which only counts successes. */
-async function barePuts(env: (seed: number) => ClientEnv): Promise<number> {
+async function measureBaselinePuts(env: (seed: number) => ClientEnv): Promise<number> {
   let [ok, isOver] = [0, false];
   const clients = Array.from({ length: CLIENTS }, async (_, seed) => {
     const client = system.createClient(env(seed), config);

@@ -82,7 +82,7 @@ async function measureAll(only: string): Promise<void> {
     const file = join(folder, 'pieces');
     for (const { name, goal, ...traffic } of cases) {
       if (!name.includes(only)) continue;
-      writePieces(file, simulate(traffic), (ops) => `${JSON.stringify(ops)}\n`);
+      writeInBatches(file, simulate(traffic), (ops) => `${JSON.stringify(ops)}\n`);
       const program = [`--max-old-space-size=${HEAP_MB}`, '--expose-gc', fileURLToPath(import.meta.url)];
       const { stdout } = await execa(process.execPath, [...program, '--pieces', file]);
       const { verdict, seconds, megabytes } = JSON.parse(stdout) as Measurement;
@@ -134,7 +134,7 @@ function secondsSince(start: NodeJS.CpuUsage): number {
 async function measureFiles(folder: string): Promise<void> {
   const ops = simulate({ transactions: 1e6, objectType: 'lists', ...STRICT_SERIALIZABLE });
   writeHistory(join(folder, 'history.jsonl'), ops);
-  writePieces(join(folder, 'history.edn'), ops, (some) => some.map(formatEdnOp).join(''));
+  writeInBatches(join(folder, 'history.edn'), ops, (some) => some.map(formatEdnOp).join(''));
   for (const name of ['history.jsonl', 'history.edn']) {
     const { verdict, cpuMs, peakBytes } = await runCheckCommand(
       join(folder, name),
@@ -168,7 +168,7 @@ async function measureRegisterFiles(folder: string, only: string): Promise<void>
     if (!name.includes(only)) continue;
     const ops = snapshotHistory(traffic);
     const listed = isBySession ? ops.toSorted((a, b) => Number(a.process) - Number(b.process)) : ops;
-    writePieces(file, hasFork ? [...listed, ...longFork(traffic)] : listed, (some) =>
+    writeInBatches(file, hasFork ? [...listed, ...longFork(traffic)] : listed, (some) =>
       some.map((op) => `${JSON.stringify(op)}\n`).join(''),
     );
     const { verdict, ms, cpuMs, peakBytes } = await runCheckCommand(file, '--level', level);
@@ -177,7 +177,7 @@ async function measureRegisterFiles(folder: string, only: string): Promise<void>
   }
 }
 
-function writePieces<T>(file: string, ops: readonly T[], textOf: (ops: readonly T[]) => string): void {
+function writeInBatches<T>(file: string, ops: readonly T[], textOf: (ops: readonly T[]) => string): void {
   const fd = openSync(file, 'w');
   for (let from = 0; from < ops.length; from += OPS_PER_WRITE) {
     writeSync(fd, textOf(ops.slice(from, from + OPS_PER_WRITE)));

@@ -10,7 +10,7 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { openPlanRun } from '../harness/cli/shared/recording.ts';
 import { RunFolder } from '../harness/store/run-folder.ts';
-import type { Why } from '../harness/store/why.ts';
+import type { WhyReport } from '../harness/store/why.ts';
 import { analyze } from '../harness/why/analysis.ts';
 import { startedFaults } from '../harness/why/fault-factors.ts';
 import { planSubject } from '../harness/why/plan-subject.ts';
@@ -49,7 +49,7 @@ function firstFailure(bug: string, fault: string): { run: RunFolder; seed: numbe
 }
 
 /** Runs only the search for the interval, to its end, so that the result does not depend on the machine. */
-async function searchTimeline(run: RunFolder): Promise<Why> {
+async function searchTimeline(run: RunFolder): Promise<WhyReport> {
   const opened = (await openPlanRun(run.path, {}))!;
   const subject = await planSubject({ ...opened, verdict: opened.verdict!, finding: opened.findings[0]! });
   const options = { budget: 1e9, signal: new AbortController().signal };

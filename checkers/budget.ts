@@ -32,7 +32,7 @@ export class Budget {
   readonly #memory: number;
   readonly #parent: Budget | undefined;
   #remainingWork: number;
-  #sinceClockRead = 0;
+  #workSinceClockRead = 0;
 
   constructor(
     { deadline = Infinity, work = Infinity, memory = Infinity }: BudgetLimits = {},
@@ -62,10 +62,10 @@ export class Budget {
     if (work > this.#remainingWork) throw new OutOfBudget('work');
     this.#parent?.spend(work);
     this.#remainingWork -= work;
-    this.#sinceClockRead += work;
-    if (this.#sinceClockRead < WORK_PER_CLOCK_READ || this.#deadline === Infinity) return;
+    this.#workSinceClockRead += work;
+    if (this.#workSinceClockRead < WORK_PER_CLOCK_READ || this.#deadline === Infinity) return;
     if (performance.now() > this.#deadline) throw new OutOfBudget('time');
-    this.#sinceClockRead = 0;
+    this.#workSinceClockRead = 0;
   }
 
   /** Throws `OutOfBudget` if `bytes` exceeds the memory limit. Call before allocating, with the caller's new total. */

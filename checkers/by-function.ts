@@ -3,7 +3,7 @@
  */
 const MAX_LIST_LENGTH = 8;
 
-export class ByFunction<T> {
+export class FunctionNameMap<T> {
   /** All entries, in insertion order. */
   readonly entries = new Map<string, T>();
   readonly #names: string[] = [];

@@ -24,7 +24,7 @@ interface OpenFile {
 
 export class HistoryFile {
   readonly #path: string;
-  readonly #compressAbove: number;
+  readonly #compressionThreshold: number;
   #output: OpenFile;
   /** The compressed copy while it catches up; `copied` counts plain bytes. */
   #compressedCopy: (OpenFile & { copied: number }) | undefined;
@@ -33,7 +33,7 @@ export class HistoryFile {
   /** Creates `path`, which must not exist. Every method throws the system's errors. */
   constructor(path: string, compressAbove: number) {
     this.#path = path;
-    this.#compressAbove = compressAbove;
+    this.#compressionThreshold = compressAbove;
     this.#output = { fd: openSync(path, 'wx+'), size: 0 };
   }
 
@@ -46,7 +46,7 @@ export class HistoryFile {
     const from = this.#output.size;
     write(this.#output, isCompressed ? toBlock(lines) : lines);
     const to = this.#output.size;
-    if (!isCompressed && to > this.#compressAbove) this.#compressBacklog(2 * lines.length);
+    if (!isCompressed && to > this.#compressionThreshold) this.#compressBacklog(2 * lines.length);
     return { from, to, isCompressed };
   }
 

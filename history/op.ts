@@ -46,7 +46,7 @@ export interface Op {
 }
 
 /** The `error` of a cas that was executed and found a different value. */
-export const MISMATCH = 'mismatch';
+export const CAS_MISMATCH_ERROR = 'mismatch';
 
 export function isClientOp(op: Op): boolean {
   return typeof op.process === 'number';

@@ -8,7 +8,7 @@ import { join } from 'node:path';
 import { allReports } from './client-reports.ts';
 
 const STDIN_PATHS = new Set(['/dev/stdin', '/dev/fd/0', '/proc/self/fd/0']);
-const keptCopies = new Map<string, Promise<number>>();
+const inputCopies = new Map<string, Promise<number>>();
 
 /** Whether `path` is standard input or anything other than a regular file. */
 export function isReadOnce(path: string): boolean {
@@ -17,14 +17,14 @@ export function isReadOnce(path: string): boolean {
 
 /** Returns a file descriptor for the whole content of `path`. The descriptor stays open. */
 export function openKeptCopy(path: string, signal?: AbortSignal): Promise<number> {
-  let copy = keptCopies.get(path);
-  if (copy === undefined) keptCopies.set(path, (copy = copyInput(path, signal)));
+  let copy = inputCopies.get(path);
+  if (copy === undefined) inputCopies.set(path, (copy = copyInput(path, signal)));
   return copy;
 }
 
 /** Uses a copy that another thread made. A worker thread cannot read standard input itself. */
 export function adoptCopy(path: string, fd: number): void {
-  keptCopies.set(path, Promise.resolve(fd));
+  inputCopies.set(path, Promise.resolve(fd));
 }
 
 async function copyInput(path: string, signal: AbortSignal | undefined): Promise<number> {

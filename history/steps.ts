@@ -10,7 +10,7 @@ export interface Step {
   readonly value: Json;
 }
 
-const STEPS: ReadonlyMap<Json | undefined, Step['f']> = new Map([
+const STEP_FUNCTION_BY_NAME: ReadonlyMap<Json | undefined, Step['f']> = new Map([
   ...['r', 'read', 'get'].map((word) => [word, 'read'] as const),
   ...['w', 'write', 'put', 'set'].map((word) => [word, 'write'] as const),
   ['append', 'append'] as const,
@@ -26,7 +26,7 @@ export function stepsOf(value: Json | undefined): readonly Step[] | undefined {
   const steps: Step[] = [];
   for (const step of value) {
     if (!isList(step) || step.length < 2 || step.length > 3) return undefined;
-    const f = STEPS.get(unwrapTag(step[0], '#keyword') ?? step[0]);
+    const f = STEP_FUNCTION_BY_NAME.get(unwrapTag(step[0], '#keyword') ?? step[0]);
     if (f === undefined) return undefined;
     steps.push({ f, key: step[1]!, value: step[2] ?? null });
   }

@@ -21,17 +21,17 @@ export function combineShapes(shapes: readonly Shape[]): Shape {
 }
 
 /** A skew whose `offset` was exact at the time `since` (ms) and has been drifting at `rate` from then on. */
-export interface SkewSince extends Skew {
+export interface TimestampedSkew extends Skew {
   readonly since: number;
 }
 
 /** Returns how many ms the clock is ahead of the true time at `now`. */
-export function clockErrorAt({ offset, rate, since }: SkewSince, now: number): number {
+export function clockErrorAt({ offset, rate, since }: TimestampedSkew, now: number): number {
   return offset + (rate - 1) * (now - since);
 }
 
 /** Adds the errors and the drifts, so that ending one lane's skew preserves the error accumulated by the others. */
-export function combineSkews(skews: readonly SkewSince[], now: number): SkewSince {
+export function combineSkews(skews: readonly TimestampedSkew[], now: number): TimestampedSkew {
   return {
     offset: skews.reduce((sum, skew) => sum + clockErrorAt(skew, now), 0),
     rate: Math.max(MIN_CLOCK_RATE, 1 + skews.reduce((sum, { rate }) => sum + (rate - 1), 0)),

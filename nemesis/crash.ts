@@ -77,7 +77,7 @@ export async function holdNodesDown(
       const { after = {}, held = [] } = back ?? {};
       return {
         observed: nodes.every(
-          (node) => (killed[node] === 'down' || halted.includes(node)) && back?.isBack(node) === true,
+          (node) => (killed[node] === 'down' || halted.includes(node)) && back?.isRestored(node) === true,
         ),
         evidence: {
           killed,

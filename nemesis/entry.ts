@@ -88,7 +88,13 @@ export type LinkSet = (typeof LINK_SETS)[number];
 export const CLOCK_MODES = ['bump', 'drift', 'strobe'] as const;
 export type ClockMode = (typeof CLOCK_MODES)[number];
 
-export const LOSSES = ['unsynced', 'torn', 'names', 'pages', 'folders'] as const satisfies readonly Losses[];
+export const DATA_LOSS_KINDS = [
+  'unsynced',
+  'torn',
+  'names',
+  'pages',
+  'folders',
+] as const satisfies readonly Losses[];
 
 /** The kinds of `DiskFault`, for parsers. */
 export const DISK_FAULT_KINDS = ['slow', 'fail', 'full'] as const satisfies readonly DiskFault['kind'][];

@@ -53,7 +53,7 @@ function faultOf<N extends FaultName>(name: N): Fault<EntryOf<N>, EffectOf<N>> {
   return faults[name];
 }
 
-export function aimFault(entry: NemesisEntry, options: AimOptions): Promise<AimResult<Effect>> {
+export function resolveFaultEffect(entry: NemesisEntry, options: AimOptions): Promise<AimResult<Effect>> {
   return faultOf(entry.fault).aim(entry, { ...options, host: restrictToGroups(options.host, entry.among) });
 }
 

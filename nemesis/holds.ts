@@ -24,7 +24,7 @@ import {
   combineSkews,
   combineDiskFaults,
   clockErrorAt,
-  type SkewSince,
+  type TimestampedSkew,
 } from './composition.ts';
 import type { CutMode, DiskFault, Link, NemesisHost, Shape, Skew } from './host.ts';
 import { errorText, SharedHolds, releaseAfterError, type ReleaseHold } from './shared-holds.ts';
@@ -53,15 +53,15 @@ export class Holds {
   readonly #clock: Clock;
   readonly #cuts: SharedHolds<Link, CutMode>;
   readonly #shapes: SharedHolds<Link, Shape>;
-  readonly #skews: SharedHolds<NodeId, SkewSince>;
+  readonly #skews: SharedHolds<NodeId, TimestampedSkew>;
   readonly #diskFaults: SharedHolds<NodeId, DiskFault>;
   readonly #nodes = new Set<NodeHold>();
   /** Nodes that a fault paused or crashed and that are not restored yet. Excludes nodes that ended by themselves. */
   readonly #touchedNodes = new Set<NodeId>();
   /** Number of unreleased `fail` or `full` holds on each node's disk. */
-  readonly #failingCounts = new Map<NodeId, number>();
+  readonly #diskFailureHoldCounts = new Map<NodeId, number>();
   /** Nodes that had not ended when their disk began to fail. If such a node halts, the nemesis must restart it. */
-  readonly #excusedNodes = new Set<NodeId>();
+  readonly #nodesToRestartOnHalt = new Set<NodeId>();
   readonly #corruptedNodes = new Set<NodeId>();
   readonly #damagedNodes = new Set<NodeId>();
   /** Nodes whose restart is waiting for them to become ready. */
@@ -87,7 +87,7 @@ export class Holds {
       apply: (links, shape) => host.shape(links, shape),
       clear: (links) => host.shape(links, null),
     });
-    this.#skews = new SharedHolds<NodeId, SkewSince>({
+    this.#skews = new SharedHolds<NodeId, TimestampedSkew>({
       key: (node) => node,
       combine: (skews) => combineSkews(skews, clock.now()),
       apply: (nodes, { offset, rate }) => forEachNode(nodes, (node) => this.#setSkew(node, { offset, rate })),
@@ -133,13 +133,13 @@ export class Holds {
   async trouble(nodes: readonly NodeId[], trouble: DiskFault): Promise<ReleaseHold> {
     if (trouble.kind === 'slow') return this.#diskFaults.hold(nodes, trouble);
     for (const node of nodes) {
-      this.#failingCounts.set(node, (this.#failingCounts.get(node) ?? 0) + 1);
-      if (!isEnded(this.#host, node)) this.#excusedNodes.add(node);
+      this.#diskFailureHoldCounts.set(node, (this.#diskFailureHoldCounts.get(node) ?? 0) + 1);
+      if (!isEnded(this.#host, node)) this.#nodesToRestartOnHalt.add(node);
     }
     let well = false;
     const recover: ReleaseHold = () => {
       for (const node of well ? [] : nodes)
-        this.#failingCounts.set(node, (this.#failingCounts.get(node) ?? 1) - 1);
+        this.#diskFailureHoldCounts.set(node, (this.#diskFailureHoldCounts.get(node) ?? 1) - 1);
       well = true;
       return this.#reconcileAll(nodes);
     };
@@ -196,7 +196,7 @@ export class Holds {
 
   /** Runs the callback `look`, and delays all clock changes until it has finished. */
   whileClocksStay<T>(look: () => Promise<T>): Promise<T> {
-    return this.#skews.withoutChanges(look);
+    return this.#skews.withChangesBlocked(look);
   }
 
   /** Returns how many ms ahead of the true time a node's clock should be now, given the applied skew. */
@@ -224,7 +224,7 @@ export class Holds {
 
   /** Returns whether a fault currently allows the node to halt. */
   mayHalt(node: NodeId): boolean {
-    return this.#damagedNodes.has(node) || (this.#failingCounts.get(node) ?? 0) > 0;
+    return this.#damagedNodes.has(node) || (this.#diskFailureHoldCounts.get(node) ?? 0) > 0;
   }
 
   /** Undoes the faults of all lanes. Resolves with the errors of any steps that failed. Never rejects. */
@@ -236,9 +236,9 @@ export class Holds {
       () => this.#skews.releaseAll(),
       async () => {
         await this.#diskFaults.releaseAll();
-        this.#failingCounts.clear();
+        this.#diskFailureHoldCounts.clear();
       },
-      () => this.#reconcileAll([...new Set([...this.#touchedNodes, ...this.#excusedNodes])]),
+      () => this.#reconcileAll([...new Set([...this.#touchedNodes, ...this.#nodesToRestartOnHalt])]),
     ];
     let errors: string[] = [];
     for (let attempt = 0; attempt < MAX_HEAL_ATTEMPTS; attempt++) {
@@ -281,14 +281,14 @@ export class Holds {
     const wanted = this.wanted(node);
     const state = host.state(node);
     if (state === 'halted' && this.mayHalt(node)) return;
-    const isOurs = state === 'halted' && this.#excusedNodes.has(node);
+    const isOurs = state === 'halted' && this.#nodesToRestartOnHalt.has(node);
     if ((state === 'halted' && !isOurs) || state === 'exited') {
       this.#touchedNodes.delete(node);
-      this.#excusedNodes.delete(node);
+      this.#nodesToRestartOnHalt.delete(node);
       if (wanted !== 'up') throw new Error(`${node} has exited unexpectedly (${state})`);
       return;
     }
-    if (!isOurs && !this.mayHalt(node)) this.#excusedNodes.delete(node);
+    if (!isOurs && !this.mayHalt(node)) this.#nodesToRestartOnHalt.delete(node);
     if (wanted === 'down') {
       this.#touchedNodes.add(node);
       const hold = [...this.#nodes].find(
@@ -305,7 +305,7 @@ export class Holds {
         this.#restartingNodes.delete(node);
       }
     }
-    if (isOurs) this.#excusedNodes.delete(node);
+    if (isOurs) this.#nodesToRestartOnHalt.delete(node);
     // Another lane stopped the node at a moment during the restart.
     if (this.wanted(node) === 'down' && host.state(node) === 'down') return;
     if (wanted === 'paused') {

@@ -8,7 +8,14 @@ import type { Branching } from './branching.ts';
 import type { Clock } from './clock.ts';
 import type { Timing } from './entry.ts';
 import type { ActiveFault } from './fault.ts';
-import { aimFault, faults, parametersOf, startFault, type Effect, type NemesisEntry } from './faults.ts';
+import {
+  resolveFaultEffect,
+  faults,
+  parametersOf,
+  startFault,
+  type Effect,
+  type NemesisEntry,
+} from './faults.ts';
 import { linkText } from './grudge.ts';
 import { errorText, type Holds } from './holds.ts';
 import { heldPointText, type HeldNode, type Moment } from './moments/moment.ts';
@@ -23,7 +30,7 @@ import type { LaneName, RecordedFault } from './recorded.ts';
 import { timeSlots } from './schedule.ts';
 
 /** Node.js can fire a timer up to this many ms early, which must not move an action to before a branch. */
-const TIMER_ERROR = 2;
+const TIMER_TOLERANCE_MS = 2;
 
 /** A history entry recorded by the nemesis. */
 export interface NemesisRecord {
@@ -90,8 +97,8 @@ export class Lane {
     const { timing } = entry;
     const times = this.#randomStream(seed, 'times');
     return timing.kind === 'mark' || timing.kind === 'moment'
-      ? this.#followTrigger(entry, timing, seed, times)
-      : this.#followSlots(entry, timeSlots(timing, this.#context.time, times), seed);
+      ? this.#runOnTrigger(entry, timing, seed, times)
+      : this.#runTimeSlots(entry, timeSlots(timing, this.#context.time, times), seed);
   }
 
   /** Repeats recorded faults on the same nodes and links, at the same times or moments. */
@@ -115,7 +122,11 @@ export class Lane {
       if (!this.#allowsFaults) return held.release();
       const reached = { moment, held, since: at };
       try {
-        this.#record('invoke', f, { replay: effect.about, trigger: held.node, moment: reachedText(reached) });
+        this.#record('invoke', f, {
+          replay: effect.about,
+          trigger: held.node,
+          moment: formatReachedMoment(reached),
+        });
         await this.#runFault(effect, (now) => now + until - at, { reached });
       } finally {
         await held.release();
@@ -132,12 +143,12 @@ export class Lane {
       ...parametersOf(entry),
       ...(duration < Infinity && { for: duration }),
       ...(trigger !== undefined && { trigger }),
-      ...(reached !== undefined && { moment: reachedText(reached) }),
+      ...(reached !== undefined && { moment: formatReachedMoment(reached) }),
     };
     this.#record('invoke', f, asked);
-    let target: Awaited<ReturnType<typeof aimFault>>;
+    let target: Awaited<ReturnType<typeof resolveFaultEffect>>;
     try {
-      target = await aimFault(entry, {
+      target = await resolveFaultEffect(entry, {
         host: reached === undefined ? host : releaseIfUnresponsive(host, reached.held),
         holds,
         clients,
@@ -157,7 +168,7 @@ export class Lane {
     else await this.#runFault(target.effect, (now) => now + duration, injection);
   }
 
-  async #followSlots(
+  async #runTimeSlots(
     entry: NemesisEntry,
     planned: ReturnType<typeof timeSlots>,
     seed: number,
@@ -167,7 +178,7 @@ export class Lane {
     for (let next = planned.next(); next.done !== true;) {
       const { at, until } = next.value;
       // A slot that was drawn before a branch and starts after it is drawn again.
-      const branch = clock.now() + (branching?.untilNext ?? Infinity) + TIMER_ERROR;
+      const branch = clock.now() + (branching?.untilNext ?? Infinity) + TIMER_TOLERANCE_MS;
       await this.#sleepUntil(Math.min(at, branch));
       if (this.#isOver) return;
       if (at <= branch) await this.inject(entry, { duration: until - at, seed, count: count++ });
@@ -175,7 +186,7 @@ export class Lane {
     }
   }
 
-  async #followTrigger(
+  async #runOnTrigger(
     entry: NemesisEntry,
     timing: Extract<Timing, { kind: 'mark' | 'moment' }>,
     seed: number,
@@ -260,7 +271,7 @@ export class Lane {
       ...(isLate && { since: onset.position }),
       ...(effect.fault === 'partition' && { links: effect.links.map(linkText) }),
       ...(active.mayHalt !== undefined && { mayHalt: active.mayHalt }),
-      ...(reached !== undefined && { moment: reachedText(reached) }),
+      ...(reached !== undefined && { moment: formatReachedMoment(reached) }),
     });
     if (reached && !faults[effect.fault].prolongsWait) await reached.held.release();
     const end = Math.min(until(clock.now() - (isLate ? onset.age : 0)), time);
@@ -325,6 +336,6 @@ export class Lane {
 }
 
 /** Formats the exact operation: `before sync wal/0.wal on n1`. */
-function reachedText({ moment, held: { node, at } }: ReachedMoment): string {
+function formatReachedMoment({ moment, held: { node, at } }: ReachedMoment): string {
   return `${heldPointText(moment, at)} on ${node}`;
 }

@@ -142,7 +142,7 @@ class Nemesis {
         holds,
         actions: this.#actions,
         time: Math.min(context.time, until),
-        signal: until < context.time ? this.#signalAt(until) : this.signal,
+        signal: until < context.time ? this.#abortSignalAt(until) : this.signal,
         onFault: (fault) => this.faults.push(fault),
       },
       streamName,
@@ -150,7 +150,7 @@ class Nemesis {
   }
 
   /** Returns a signal that aborts at `time`, or with the run. */
-  #signalAt(time: number): AbortSignal {
+  #abortSignalAt(time: number): AbortSignal {
     const over = new AbortController();
     void this.context.clock.sleepUntil(time, AbortSignal.any([this.signal])).then(() => over.abort('over'));
     return AbortSignal.any([this.signal, over.signal]);

@@ -40,7 +40,7 @@ export interface RestartResult {
   /** Nodes that may stay down, because another active fault has stopped them or may make them exit. */
   readonly held: readonly NodeId[];
   /** Returns whether the node is running, paused by another fault, or in `held`. */
-  isBack(node: NodeId): boolean;
+  isRestored(node: NodeId): boolean;
 }
 
 /** Releases nodes that were held down, so that they restart. */
@@ -59,6 +59,6 @@ export async function restartNodes(
   return {
     after,
     held,
-    isBack: (node) => after[node] === 'up' || after[node] === 'paused' || held.includes(node),
+    isRestored: (node) => after[node] === 'up' || after[node] === 'paused' || held.includes(node),
   };
 }

@@ -6,7 +6,7 @@
 import { z } from 'zod';
 import type { NodeId } from '../systems/contract.ts';
 import { holdNodesDown } from './crash.ts';
-import { LOSSES, type Target, type Timing } from './entry.ts';
+import { DATA_LOSS_KINDS, type Target, type Timing } from './entry.ts';
 import { effectFields, type Fault } from './fault.ts';
 import type { DataLoss, Losses } from './host.ts';
 import { targetsInStates, targetText } from './node-fault.ts';
@@ -26,7 +26,7 @@ const effectSchema = z
     fault: z.literal('power-loss'),
     about,
     nodes,
-    loses: z.enum(LOSSES),
+    loses: z.enum(DATA_LOSS_KINDS),
     /** The random seed that chooses which unsynced pages and file names survive. */
     seed: z.int(),
   })

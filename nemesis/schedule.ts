@@ -30,7 +30,7 @@ export function* timeSlots(
   }
   let previous: TimeSlot | undefined;
   for (let earliest: number | undefined; ;) {
-    const at = startAfter(previous, earliest ?? 0, timing, random);
+    const at = nextSlotStart(previous, earliest ?? 0, timing, random);
     if (at >= time) return;
     const until = at + randomDuration(timing.for, random);
     if (until > time && previous !== undefined) return;
@@ -40,7 +40,7 @@ export function* timeSlots(
   }
 }
 
-function startAfter(
+function nextSlotStart(
   previous: TimeSlot | undefined,
   earliest: number,
   { after, every }: { readonly after?: number | undefined; readonly every: Span },

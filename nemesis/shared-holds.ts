@@ -67,7 +67,7 @@ export class SharedHolds<Thing, Value> {
   }
 
   /** Runs the callback `look`, and delays all changes to resources until it has finished. */
-  withoutChanges<T>(look: () => Promise<T>): Promise<T> {
+  withChangesBlocked<T>(look: () => Promise<T>): Promise<T> {
     const turn = this.#lastChange.then(look);
     this.#lastChange = turn.catch(() => undefined);
     return turn;

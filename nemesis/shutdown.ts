@@ -57,7 +57,7 @@ export const shutdown: Fault<ShutdownEntry, z.infer<typeof effectSchema>> = {
         const asked = nodes.filter((node) => node in ended);
         return {
           observed:
-            asked.length > 0 && killed.length === 0 && asked.every((node) => back?.isBack(node) === true),
+            asked.length > 0 && killed.length === 0 && asked.every((node) => back?.isRestored(node) === true),
           ...(asked.length === 0 && { idle: true as const }),
           evidence: { ended, ...(killed.length > 0 && { killed }), after: back?.after ?? {} },
         };

@@ -62,7 +62,7 @@ export const upgrade: Fault<UpgradeEntry, z.infer<typeof effectSchema>> = {
         back = await restartNodes(nodes, release, { host, holds });
       },
       observe: () => ({
-        observed: nodes.every((node) => back?.isBack(node) === true),
+        observed: nodes.every((node) => back?.isRestored(node) === true),
         evidence: { versions, ...(killed.length > 0 && { killed }), after: back?.after ?? {} },
       }),
     };

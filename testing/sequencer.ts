@@ -5,10 +5,10 @@ import { BaseSequencer, type TestSpecification } from 'vitest/node';
 import DEEP_SECONDS from './deep-seconds.json' with { type: 'json' };
 
 /** Estimates for files that `deep-seconds.json` does not list, with and without a tag. */
-const TAGGED_SECONDS = 8;
-const UNTAGGED_SECONDS = 0.2;
+const TAGGED_FILE_ESTIMATE_SECONDS = 8;
+const UNTAGGED_FILE_ESTIMATE_SECONDS = 0.2;
 
-export class ByDuration extends BaseSequencer {
+export class DurationSequencer extends BaseSequencer {
   override async shard(files: TestSpecification[]): Promise<TestSpecification[]> {
     const { index, count } = this.ctx.config.shard!;
     const shards = Array.from({ length: count }, () => ({ seconds: 0, files: [] as TestSpecification[] }));
@@ -33,7 +33,7 @@ export class ByDuration extends BaseSequencer {
       .toSorted((a, b) => (a.moduleId < b.moduleId ? -1 : 1))
       .map((file) => {
         const isTagged = /'(deep|drawn)'|@module-tag/.test(readFileSync(file.moduleId, 'utf8'));
-        const estimate = isTagged ? TAGGED_SECONDS : UNTAGGED_SECONDS;
+        const estimate = isTagged ? TAGGED_FILE_ESTIMATE_SECONDS : UNTAGGED_FILE_ESTIMATE_SECONDS;
         return { file, seconds: measured[relative(this.ctx.config.root, file.moduleId)] ?? estimate };
       })
       .sort((a, b) => b.seconds - a.seconds);

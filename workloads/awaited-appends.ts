@@ -8,7 +8,7 @@ import { keyOf } from '../checkers/transactions/steps.ts';
 import { isList } from '../history/json.ts';
 import type { Generator } from './types.ts';
 
-export function awaitingAppends(generator: Generator): Generator {
+export function withAppendVisibilityWait(generator: Generator): Generator {
   /** By key: the acknowledged elements that no final read has returned yet. */
   const missing = new Map<string, Set<number | string>>();
   return {

@@ -6,7 +6,7 @@
  * - A cas usually expects the key's likely current value, so it often succeeds. It sometimes expects a recent value, to
  *   catch a stale node that accepts it.
  */
-import { MISMATCH } from '../history/op.ts';
+import { CAS_MISMATCH_ERROR } from '../history/op.ts';
 import type { Completion, Invocation, Json } from '../systems/contract.ts';
 import type { Generator, Random, WorkloadOptions } from './types.ts';
 import { Weights } from './weights.ts';
@@ -27,9 +27,9 @@ export interface Vocabulary {
 /** The number of recently written values that a cas may expect. */
 const RECENT_VALUES = 4;
 /** Divisible by every number up to `RECENT_VALUES`, so that a random pick modulo the list length is uniform. */
-const PICK_RANGE = 12;
+const RANDOM_RESOLUTION = 12;
 /** The percentage of cas operations that expect the last observed value, if there is one. */
-const EXPECT_SEEN_PERCENT = 75;
+const CAS_LAST_SEEN_PERCENT = 75;
 
 interface KeyState {
   readonly key: string;
@@ -85,7 +85,7 @@ export class KeyedGenerator implements Generator {
     const state = this.#byName.get(key ?? '');
     if (state === undefined) return;
     const kind = this.#vocabulary.kinds[f];
-    if (type === 'fail' && error !== MISMATCH) return;
+    if (type === 'fail' && error !== CAS_MISMATCH_ERROR) return;
     if (type !== 'ok') {
       // A cas mismatched, or an operation with an unknown outcome may have replaced the observed value.
       if (kind !== 'read') state.lastSeenValue = undefined;
@@ -128,8 +128,8 @@ export class KeyedGenerator implements Generator {
    * system does not change all later operations.
    */
   #chooseExpected({ lastSeenValue, recentValues }: KeyState): Json {
-    const [chance, picked] = [this.#random.int(100), this.#random.int(PICK_RANGE)];
-    if (lastSeenValue !== undefined && lastSeenValue !== null && chance < EXPECT_SEEN_PERCENT)
+    const [chance, picked] = [this.#random.int(100), this.#random.int(RANDOM_RESOLUTION)];
+    if (lastSeenValue !== undefined && lastSeenValue !== null && chance < CAS_LAST_SEEN_PERCENT)
       return lastSeenValue;
     if (recentValues.length > 0) return recentValues[picked % recentValues.length]!;
     return this.#vocabulary.value(0);

@@ -55,7 +55,7 @@ class LockGenerator implements Generator {
   /** A process that holds no lock always acquires, and a process that holds every lock always releases. */
   next(process: number): Invocation {
     const drawn = this.#weights.draw(this.#random);
-    const pick = this.#random.int(PICK_RANGE);
+    const pick = this.#random.int(RANDOM_RESOLUTION);
     const held = this.#heldLocks.get(process) ?? [];
     const others = this.#locks.filter((key) => !held.includes(key));
     const f = held.length === 0 ? 'acquire' : others.length === 0 ? 'release' : drawn;
@@ -98,7 +98,7 @@ class LockGenerator implements Generator {
 }
 
 /** Much larger than the number of locks, so that a random pick modulo that number is nearly uniform. */
-const PICK_RANGE = 2 ** 20;
+const RANDOM_RESOLUTION = 2 ** 20;
 
 /** Returns the owner name sent with each request, because processes may share a connection. */
 function holderName(process: number): string {

@@ -71,7 +71,7 @@ export function ownWorkload(own: OwnWorkload): Workload {
     needs: names.filter((f) => functions[f]!.weight > 0).map(wordOf),
     words: Object.fromEntries(names.map((f) => [f, wordOf(f)])),
     checks: ['linearizable'],
-    generator: (options, random) => new OwnGenerator(own, options, random),
+    generator: (options, random) => new CustomWorkloadGenerator(own, options, random),
     toClient: (invocation) => ({ ...invocation, f: wordOf(invocation.f) }),
     fromClient: ({ f }, completion) => fromClient(signatureOf(model, f), isOfNumbers, completion),
     model: models[model]!.make(),
@@ -114,7 +114,7 @@ interface ObjectState {
   lastWritten: Json;
 }
 
-class OwnGenerator implements Generator {
+class CustomWorkloadGenerator implements Generator {
   readonly #definition: OwnWorkload;
   readonly #weights: Weights;
   readonly #random: Random;

@@ -2,7 +2,7 @@ import { uniformInt } from 'pure-rand/distribution/uniformInt';
 import { xoroshiro128plus } from 'pure-rand/generator/xoroshiro128plus';
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
-import { MISMATCH } from '../history/op.ts';
+import { CAS_MISMATCH_ERROR } from '../history/op.ts';
 import type { Completion, Invocation, Json } from '../systems/contract.ts';
 import { workloads } from './index.ts';
 import { kv } from './kv.ts';
@@ -34,7 +34,7 @@ class Store {
         return { type: 'ok' };
       case 'cas': {
         const [expected, next] = value as [string, string];
-        if (held !== expected) return { type: 'fail', error: MISMATCH };
+        if (held !== expected) return { type: 'fail', error: CAS_MISMATCH_ERROR };
         this.#values.set(key, next);
         return { type: 'ok' };
       }
@@ -129,7 +129,7 @@ describe.each([kv, register])('$name', (workload) => {
     const ok = done.filter(({ completion }) => completion.type === 'ok').length / done.length;
     expect(ok).toBeGreaterThan(0.5);
     expect(ok).toBeLessThan(0.95);
-    expect(done.some(({ completion }) => completion.error === MISMATCH)).toBe(true);
+    expect(done.some(({ completion }) => completion.error === CAS_MISMATCH_ERROR)).toBe(true);
   });
 
   test("a workload's generator works without being notified of completions", () => {
@@ -219,7 +219,7 @@ test.each(Object.values(workloads))(
   '$name: mismatches, failures and unknown outcomes from the client are passed on unchanged',
   (workload) => {
     for (const completion of [
-      { type: 'fail', error: MISMATCH, node: 'n3' },
+      { type: 'fail', error: CAS_MISMATCH_ERROR, node: 'n3' },
       { type: 'fail', error: 'no-leader' },
       { type: 'info', error: 'timeout' },
     ] as const) {

@@ -2,14 +2,14 @@
  * Event queue for virtual time: a binary heap ordered by (time, insertion order), so that simultaneous events have a
  * deterministic order.
  */
-interface AgendaEntry<T> {
+interface EventQueueEntry<T> {
   readonly at: number;
   readonly order: number;
   readonly item: T;
 }
 
-export class Agenda<T> {
-  readonly #heap: AgendaEntry<T>[] = [];
+export class EventQueue<T> {
+  readonly #heap: EventQueueEntry<T>[] = [];
   #scheduledCount = 0;
 
   add(at: number, item: T): void {
@@ -25,7 +25,7 @@ export class Agenda<T> {
   }
 
   /** Removes and returns the earliest event, or undefined if the queue is empty. */
-  next(): AgendaEntry<T> | undefined {
+  next(): EventQueueEntry<T> | undefined {
     const first = this.#heap[0];
     const last = this.#heap.pop();
     if (last === undefined || last === first) return first;
@@ -43,6 +43,6 @@ export class Agenda<T> {
   }
 }
 
-function isBefore<T>(a: AgendaEntry<T>, b: AgendaEntry<T>): boolean {
+function isBefore<T>(a: EventQueueEntry<T>, b: EventQueueEntry<T>): boolean {
   return a.at < b.at || (a.at === b.at && a.order < b.order);
 }

@@ -66,17 +66,18 @@ const QUEUE_WEIGHTS = { enqueue: 1, dequeue: 1 };
 /** Reads are rare, because each returns the whole set. */
 const SET_WEIGHTS = { add: 1999, read: 1 };
 
-type Store = Pick<TrafficSettings, 'operations' | 'clients' | 'unknown'> & Partial<TrafficSettings>;
+type TrafficOverrides = Pick<TrafficSettings, 'operations' | 'clients' | 'unknown'> &
+  Partial<TrafficSettings>;
 
-function registerHistory({ values = 5, ...rest }: Store): HistorySpec {
+function registerHistory({ values = 5, ...rest }: TrafficOverrides): HistorySpec {
   return { model: 'register', traffic: { seed: 1, keys: 1, weights: REGISTER_WEIGHTS, values, ...rest } };
 }
 
-function kvHistory({ keys = 10, weights = KV_WEIGHTS, ...rest }: Store): HistorySpec {
+function kvHistory({ keys = 10, weights = KV_WEIGHTS, ...rest }: TrafficOverrides): HistorySpec {
   return { model: 'kv', traffic: { seed: 1, values: 'unique', ...rest, keys, weights } };
 }
 
-function collectionHistory(model: 'queue' | 'set', traffic: Store): HistorySpec {
+function collectionHistory(model: 'queue' | 'set', traffic: TrafficOverrides): HistorySpec {
   const weights = model === 'queue' ? QUEUE_WEIGHTS : SET_WEIGHTS;
   return { model, traffic: { seed: 1, keys: 1, values: 'unique', ...traffic, weights } };
 }

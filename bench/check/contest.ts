@@ -13,7 +13,7 @@ export interface Limits {
   readonly bytes: number;
 }
 
-export type ContestEnd =
+export type ContestOutcome =
   | { readonly kind: 'finished' }
   | { readonly kind: 'timeout'; readonly seconds: number }
   | { readonly kind: 'memory'; readonly bytes: number }
@@ -24,7 +24,7 @@ export type ContestEnd =
 export interface ContestResult {
   readonly loaded: LoadedEvent | undefined;
   readonly rounds: readonly Round[];
-  readonly end: ContestEnd;
+  readonly end: ContestOutcome;
   /** Highest sampled resident memory. */
   readonly peakBytes: number;
 }
@@ -43,10 +43,10 @@ export async function runContestant(
   const child = spawn(program, args, { stdio: ['ignore', 'pipe', 'pipe'] });
   const rounds: Round[] = [];
   let loaded: LoadedEvent | undefined;
-  let end: ContestEnd = { kind: 'finished' };
+  let end: ContestOutcome = { kind: 'finished' };
   let peakBytes = 0;
   let errors = '';
-  const stop = (why: ContestEnd): void => {
+  const stop = (why: ContestOutcome): void => {
     end = why;
     child.kill('SIGKILL');
   };
@@ -85,7 +85,7 @@ export async function runContestant(
 }
 
 /** An unknown verdict without a reason is a timeout. */
-function endOfUnknownVerdict({ reason }: Round, { seconds }: Limits): ContestEnd {
+function endOfUnknownVerdict({ reason }: Round, { seconds }: Limits): ContestOutcome {
   return reason === undefined ? { kind: 'timeout', seconds } : { kind: 'undecided', reason };
 }
 

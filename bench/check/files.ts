@@ -6,7 +6,7 @@ import { simulate } from './simulate.ts';
 import { withStaleRead } from './stale-read.ts';
 import { writeHistory } from './write-history.ts';
 
-export class Files {
+export class HistoryFiles {
   readonly #folder: string;
   readonly #keepsFiles: boolean;
 

@@ -9,8 +9,8 @@ import {
   type ShareCase,
 } from './cases.ts';
 import { runCheckCommand, runPeer } from './check-command.ts';
-import { runContestant, type ContestEnd, type Limits, type ContestResult } from './contest.ts';
-import type { Files } from './files.ts';
+import { runContestant, type ContestOutcome, type Limits, type ContestResult } from './contest.ts';
+import type { HistoryFiles } from './files.ts';
 import type { Round } from './round.ts';
 
 export interface CaseMeasurement {
@@ -30,7 +30,7 @@ export interface CaseMeasurement {
 
 /** Median measurements. A field is absent if it could not be measured. */
 export interface MedianMeasurements {
-  readonly end: ContestEnd;
+  readonly end: ContestOutcome;
   readonly verdict?: Round['verdict'];
   readonly algorithms?: readonly string[];
   readonly warm?: ResourceUse;
@@ -58,7 +58,7 @@ export interface ResourceUse {
 }
 
 export interface MeasureOptions {
-  readonly files: Files;
+  readonly files: HistoryFiles;
   readonly limits: Limits;
   /** Number of times to repeat each measurement. */
   readonly times: number;
@@ -69,7 +69,7 @@ export interface MeasureOptions {
 type Command = readonly [string, ...string[]];
 
 /** Checks that take longer than this are measured only once, which is accurate enough. */
-const REPEAT_BELOW_MS = 5000;
+const MAX_REPEATED_CHECK_MS = 5000;
 /** Names under which the package may export each model. */
 const MODEL_EXPORT_NAMES: Readonly<Record<HistorySpec['model'], readonly string[]>> = {
   register: ['register'],
@@ -121,7 +121,7 @@ async function measureContestant(
     const performed = await runContestant(command(i === 1 ? times : 0), limits);
     performances.push(performed);
     const slowest = Math.max(...performed.rounds.map(({ ms, cpuMs }) => Math.min(ms, cpuMs)));
-    if (performed.end.kind !== 'finished' || slowest > REPEAT_BELOW_MS) break;
+    if (performed.end.kind !== 'finished' || slowest > MAX_REPEATED_CHECK_MS) break;
   }
   const all = performances.flatMap(({ rounds }) => rounds).filter(({ verdict }) => verdict !== 'unknown');
   const [first] = performances;
@@ -194,14 +194,14 @@ async function measureCommand(
     runs.push(await runCheckCommand(path, '--workload', file.model));
     if (means.peer !== undefined) peerRuns.push(await runPeer(means.peer, path));
   }
-  const ours = commandFigures(runs);
+  const ours = medianCommandMeasurements(runs);
   if (means.peer === undefined) return { name, goals, ours, ...findWrongVerdict(file, [ours]) };
-  const peer = commandFigures(peerRuns);
+  const peer = medianCommandMeasurements(peerRuns);
   const times = ours.cold && peer.cold && peer.cold.ms / ours.cold.ms;
   return { name, goals, ours, peer, ...(times && { times }), ...findWrongVerdict(file, [ours, peer]) };
 }
 
-function commandFigures(runs: readonly Round[]): MedianMeasurements {
+function medianCommandMeasurements(runs: readonly Round[]): MedianMeasurements {
   if (runs.some(({ verdict }) => verdict === 'unknown'))
     return { end: { kind: 'undecided', reason: 'no verdict' } };
   // Commands are compared by wall time alone.

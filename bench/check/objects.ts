@@ -1,7 +1,7 @@
 /**
  * Sequential reference implementations of the objects in generated histories, using each workload's operation names.
  */
-import { MISMATCH, type Json } from '../../history/op.ts';
+import { CAS_MISMATCH_ERROR, type Json } from '../../history/op.ts';
 
 export interface ObjectResponse {
   readonly type: 'ok' | 'fail';
@@ -10,7 +10,7 @@ export interface ObjectResponse {
 }
 
 const OK_ANSWER: ObjectResponse = { type: 'ok' };
-const MISMATCH_ANSWER: ObjectResponse = { type: 'fail', error: MISMATCH };
+const MISMATCH_ANSWER: ObjectResponse = { type: 'fail', error: CAS_MISMATCH_ERROR };
 
 /** A stateful object. `value` is the operation's argument. */
 export interface SimulatedObject {

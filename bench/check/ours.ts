@@ -36,9 +36,9 @@ const Options = z.object({
 });
 
 /** The warm-up ends at whichever limit is reached first. */
-const WARM_UP = { rounds: 40, ms: 2000 };
+const WARM_UP_LIMITS = { rounds: 40, ms: 2000 };
 /** Checks that take longer than this are not repeated, since they warm up during the first run. */
-const REPEAT_BELOW_MS = 5000;
+const MAX_REPEATED_CHECK_MS = 5000;
 
 const [file, json] = process.argv.slice(2);
 const options = Options.parse(JSON.parse(json!));
@@ -60,9 +60,9 @@ function main(): void {
   printEvent({ event: 'loaded', operations, ms: performance.now() - start });
   const cold = measureRound('cold', subject);
   if (cold.verdict === 'unknown') return;
-  if (options.rounds > 0 && Math.min(cold.ms, cold.cpuMs) < REPEAT_BELOW_MS) {
+  if (options.rounds > 0 && Math.min(cold.ms, cold.cpuMs) < MAX_REPEATED_CHECK_MS) {
     const begin = performance.now();
-    for (let i = 0; i < WARM_UP.rounds && performance.now() - begin < WARM_UP.ms; i++) {
+    for (let i = 0; i < WARM_UP_LIMITS.rounds && performance.now() - begin < WARM_UP_LIMITS.ms; i++) {
       measureRound('warm-up', subject);
     }
     for (let i = 0; i < options.rounds; i++) measureRound('warm', subject);

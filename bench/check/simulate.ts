@@ -9,7 +9,7 @@
 import { xoroshiro128plus } from 'pure-rand/generator/xoroshiro128plus';
 import { createOp } from '../../history/formats/op-of.ts';
 import type { Json, Op } from '../../history/op.ts';
-import { Agenda } from './agenda.ts';
+import { EventQueue } from './agenda.ts';
 import { createSimulatedObject, type ObjectResponse } from './objects.ts';
 
 export interface TrafficSettings {
@@ -60,7 +60,7 @@ export function* simulate(
 ): Generator<Op> {
   const { operations, clients, keys, unknown } = traffic;
   const draw = new RandomChoices(traffic);
-  const agenda = new Agenda<SimulationStep>();
+  const agenda = new EventQueue<SimulationStep>();
   const objects = Array.from({ length: keys }, () => createSimulatedObject(Object.keys(traffic.weights)));
   const names = objects.map((_, key) => (keys === 1 ? undefined : `k${key + 1}`));
   let processes = 0;
@@ -139,7 +139,7 @@ class RandomChoices {
   readonly #generator;
   readonly #traffic: TrafficSettings;
   readonly #functions: readonly string[];
-  readonly #limits: readonly number[];
+  readonly #cumulativeWeights: readonly number[];
   /** The `kv` workload stores strings, and `register` stores numbers. */
   readonly #storesStrings: boolean;
   #freshValueCounter = 0;
@@ -149,7 +149,7 @@ class RandomChoices {
     this.#traffic = traffic;
     this.#functions = Object.keys(traffic.weights);
     let total = 0;
-    this.#limits = this.#functions.map((f) => (total += traffic.weights[f]!));
+    this.#cumulativeWeights = this.#functions.map((f) => (total += traffic.weights[f]!));
     this.#storesStrings = 'get' in traffic.weights;
   }
 
@@ -170,8 +170,8 @@ class RandomChoices {
    * With few values, a cas guesses the expected value. With unique values a guess would never match, so it uses `seen`.
    */
   invocation(seen: Json): { readonly f: string; readonly value?: Json } {
-    const at = this.fraction() * this.#limits.at(-1)!;
-    const f = this.#functions[this.#limits.findIndex((limit) => at < limit)]!;
+    const at = this.fraction() * this.#cumulativeWeights.at(-1)!;
+    const f = this.#functions[this.#cumulativeWeights.findIndex((limit) => at < limit)]!;
     switch (f) {
       case 'get':
       case 'read':

@@ -15,7 +15,7 @@
  */
 import type { Json, Op } from '../../history/op.ts';
 
-interface KeyKnowledge {
+interface ObservedKeyValues {
   /** The value read or written by the last completed operation on this key. */
   seen?: Json;
   /** A value that a completed write has definitely overwritten. */
@@ -25,7 +25,7 @@ interface KeyKnowledge {
 interface PendingRead {
   readonly invocation: Op;
   /** Snapshot of the key's `seen` and `replaced` at the time of the invocation. */
-  readonly known: KeyKnowledge;
+  readonly known: ObservedKeyValues;
 }
 
 /**
@@ -37,7 +37,7 @@ export function* withStaleRead(
   from: number,
   spoilt: (index: number) => void = () => {},
 ): Generator<Op> {
-  const keys = new Map<string, KeyKnowledge>();
+  const keys = new Map<string, ObservedKeyValues>();
   const open = new Map<Op['process'], PendingRead>();
   let isSpoilt = false;
   for (const op of history) {

@@ -10,7 +10,7 @@ interface Process {
   /** Identifies the process even if its PID is reused. */
   readonly key: string;
   readonly own: number;
-  readonly reaped: number;
+  readonly reapedChildTicks: number;
 }
 
 export class CpuTime {
@@ -28,25 +28,27 @@ export class CpuTime {
    * totals miss those that die with a PID namespace, so this is the greater of two lower bounds.
    */
   read(): number {
-    const all = readdirSync('/proc').flatMap((name) => (/^\d+$/.test(name) ? processAt(name) : []));
+    const all = readdirSync('/proc').flatMap((name) => (/^\d+$/.test(name) ? readProcessStat(name) : []));
     const tree = all.filter(({ pid }) => pid === this.#root);
     for (const { pid } of tree) tree.push(...all.filter(({ parent }) => parent === pid));
     for (const { key, own } of tree) this.#ticksByProcess.set(key, own);
     const seen = [...this.#ticksByProcess.values()].reduce((sum, ticks) => sum + ticks, 0);
-    const counted = tree.reduce((sum, { own, reaped }) => sum + own + reaped, 0);
+    const counted = tree.reduce((sum, { own, reapedChildTicks: reaped }) => sum + own + reaped, 0);
     this.#ticks = Math.max(this.#ticks, seen, counted);
     return this.#ticks / TICKS_PER_SECOND;
   }
 }
 
-function processAt(pid: string): readonly Process[] {
+function readProcessStat(pid: string): readonly Process[] {
   try {
     const stat = readFileSync(`/proc/${pid}/stat`, 'utf8');
     const fields = stat.slice(stat.lastIndexOf(')') + 2).split(' ');
     // The numbers are those of proc_pid_stat(5).
     const field = (number: number): number => Number(fields[number - 3]);
     const [own, reaped] = [field(14) + field(15), field(16) + field(17)];
-    return [{ pid: Number(pid), parent: field(4), key: `${pid} ${field(22)}`, own, reaped }];
+    return [
+      { pid: Number(pid), parent: field(4), key: `${pid} ${field(22)}`, own, reapedChildTicks: reaped },
+    ];
   } catch {
     return [];
   }

@@ -11,7 +11,7 @@ import { timesCell, type MeasuredRow } from './table.ts';
 
 const CONTROL_SEEDS = 60;
 /** Keeps the seeds of different campaigns apart. */
-const SEED_DISTANCE = 1000;
+const CAMPAIGN_SEED_STRIDE = 1000;
 
 /** The columns of the ablation, with the options of `explore` that turn a mechanism off. */
 const ABLATION_COLUMNS = {
@@ -31,7 +31,7 @@ export async function measurePlain(plain: PlainPlan, options: Options): Promise<
     const bin = await installRelease(plain.package, release, options.releases);
     const plan = planOf(plain, release, build === ROOT, options);
     const campaigns: Campaign[] = [];
-    for (let seed = first; campaigns.length < count; seed += SEED_DISTANCE) {
+    for (let seed = first; campaigns.length < count; seed += CAMPAIGN_SEED_STRIDE) {
       const out = resolve(
         options.out,
         `${plain.plan}-${plain.release}-${column.replaceAll(' ', '-')}-${seed}`,

@@ -31,10 +31,10 @@ const POSTGRES_G2 = {
 
 const POSTGRES_SWARM = { package: 'postgresql', command: 'explore postgres --for 5m --no-shrink' };
 const postgresRelease = (version: string): string => `https://www.postgresql.org/docs/release/${version}/`;
-const CORRUPT_INDEX = /✗.*lacks matching index tuple/;
+const CORRUPT_INDEX_PATTERN = /✗.*lacks matching index tuple/;
 
 const REDIS_SWARM = { package: 'redis-server', command: 'explore redis --for 5m --no-shrink' };
-const redisPull = (number: number) => ({
+const redisPullRequest = (number: number) => ({
   name: `redis-${number}`,
   source: `https://github.com/redis/redis/pull/${number}`,
 });
@@ -85,7 +85,7 @@ export const ROWS: readonly Row[] = [
     title: 'PostgreSQL: a concurrent index build misses prepared transactions',
     source: postgresRelease('12.6'),
     release: '12.3',
-    symptom: CORRUPT_INDEX,
+    symptom: CORRUPT_INDEX_PATTERN,
     control: { release: '13.23' },
   },
   {
@@ -103,7 +103,7 @@ export const ROWS: readonly Row[] = [
     title: 'PostgreSQL: a concurrent index build misses updated rows',
     source: postgresRelease('14.4'),
     release: '14.3',
-    symptom: CORRUPT_INDEX,
+    symptom: CORRUPT_INDEX_PATTERN,
     control: { release: '14.5' },
   },
   {
@@ -248,7 +248,7 @@ export const ROWS: readonly Row[] = [
   },
   {
     ...REDIS_SWARM,
-    ...redisPull(11_973),
+    ...redisPullRequest(11_973),
     title: 'Redis: an idle server does not sync its log after a rewrite',
     release: '7.0.10',
     symptom: /✗.*set-full.*lost element/,

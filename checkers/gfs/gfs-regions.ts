@@ -99,7 +99,7 @@ class RegionJudge implements ObjectJudge<RegionDetails> {
   readonly #observedReads = new Map<number, Map<RegionWrite, ObservedRead>>();
   readonly #badReads: BadRead[] = [];
   #reads = 0;
-  #boundedReadCount = 0;
+  #stalenessCheckedReadCount = 0;
 
   invoked(invocation: Op): void {
     if (invocation.f !== 'write') return;
@@ -136,7 +136,7 @@ class RegionJudge implements ObjectJudge<RegionDetails> {
       writes: this.#writes.size,
       acknowledged: this.#acknowledgements.length,
       reads: this.#reads,
-      bounded: this.#boundedReadCount,
+      bounded: this.#stalenessCheckedReadCount,
       bad: toTruncatedList(bad, (read) => read),
     };
     if (bad[0]) {
@@ -158,9 +158,9 @@ class RegionJudge implements ObjectJudge<RegionDetails> {
   #read(invocation: Op, completion: Op): void {
     const [value, node] = [completion.value ?? null, completion.node ?? null];
     this.#reads++;
-    const settled = this.#acknowledgedBy(invocation.time - MAX_STALENESS_NS);
+    const settled = this.#countAcknowledgedUntil(invocation.time - MAX_STALENESS_NS);
     const floor = this.#acknowledgements[settled - 1]?.latestWrite;
-    if (floor) this.#boundedReadCount++;
+    if (floor) this.#stalenessCheckedReadCount++;
     const { index: read } = invocation;
     const bad = { read, value, node, write: null, after: floor?.invoked ?? null };
     if (value === null) {
@@ -204,7 +204,7 @@ class RegionJudge implements ObjectJudge<RegionDetails> {
   }
 
   /** Returns the number of writes acknowledged by `time`. */
-  #acknowledgedBy(time: number): number {
+  #countAcknowledgedUntil(time: number): number {
     let [from, to] = [0, this.#acknowledgements.length];
     while (from < to) {
       const middle = (from + to) >> 1;

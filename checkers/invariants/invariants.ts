@@ -84,9 +84,12 @@ export class Invariants implements Checker {
       })),
     };
     const breaches = all.flatMap(({ breach }) => breach ?? []).sort((a, b) => a.index - b.index);
-    const anomalies = breaches.map((breach) => ({ kind: breach.invariant, summary: brokenText([breach]) }));
+    const anomalies = breaches.map((breach) => ({
+      kind: breach.invariant,
+      summary: describeViolations([breach]),
+    }));
     if (breaches.length > 0)
-      return { ...this.#buildResult('invalid', brokenText(breaches), details), anomalies };
+      return { ...this.#buildResult('invalid', describeViolations(breaches), details), anomalies };
     const reason = this.#whyInconclusive();
     if (reason !== undefined) return this.#buildResult('unknown', reason, details);
     const samples = [...answers.values()].reduce((sum, n) => sum + n, 0);
@@ -157,7 +160,7 @@ function breachDetails({
   return { time, index, nodes, what, evidence };
 }
 
-function brokenText([first, ...others]: readonly InvariantViolation[]): string {
+function describeViolations([first, ...others]: readonly InvariantViolation[]): string {
   const { invariant, time, what } = first!;
   const more = others.length === 0 ? '' : `; then ${others.map((breach) => breach.invariant).join(', ')}`;
   return `${invariant} was broken at ${(time / 1e9).toFixed(2)} s: ${what}${more}`;

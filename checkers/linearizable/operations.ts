@@ -11,7 +11,7 @@
  * ok }` for a cas and `{ value }` otherwise; `value` is omitted if the completion only repeats the argument.
  */
 import { models, type Model } from 'porcupine-ts';
-import { MISMATCH, type Op } from '../../history/op.ts';
+import { CAS_MISMATCH_ERROR, type Op } from '../../history/op.ts';
 import { Pairing } from '../pairing.ts';
 import {
   RecordedOperations,
@@ -61,7 +61,7 @@ export class OperationReader implements InputReader {
 
   outcomeOf(invocation: Op, { type, f, value, error }: Op): Outcome {
     if (type === 'info') return UNKNOWN_OUTCOME;
-    if (type === 'fail') return f === 'cas' && error === MISMATCH ? MISMATCHED : NO_EFFECT;
+    if (type === 'fail') return f === 'cas' && error === CAS_MISMATCH_ERROR ? MISMATCHED : NO_EFFECT;
     if (f === 'cas') return MATCHED;
     if (this.#nullReads === 'unknown' && (value ?? null) === null && this.#isReadOnly(invocation))
       return NO_EFFECT;

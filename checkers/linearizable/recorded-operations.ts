@@ -7,7 +7,7 @@
  */
 import { Recording, type Model, type Operation } from 'porcupine-ts';
 import type { Json, Op, ProcessId } from '../../history/op.ts';
-import { ByFunction } from '../by-function.ts';
+import { FunctionNameMap } from '../by-function.ts';
 
 export interface Input {
   readonly f: string;
@@ -122,7 +122,7 @@ export class RecordedOperations {
   readonly #chunks: Chunk[] = [];
   #lastChunk = new Chunk(0);
   readonly #functionNames: string[] = [];
-  readonly #functions = new ByFunction((f) => this.#functionNames.push(f) - 1);
+  readonly #functions = new FunctionNameMap((f) => this.#functionNames.push(f) - 1);
   readonly #nodes = new StringInterner();
   #length = 0;
 

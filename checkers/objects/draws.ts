@@ -27,7 +27,7 @@ import type { Checker, CheckResult, Verdict } from '../types.ts';
 export const DRAWS_FUNCTIONS = ['read', 'draw'] as const;
 
 /** A key's draws of unknown outcome, and the tokens that its reads returned. */
-interface Key {
+interface KeyState {
   readonly unknownDraws: Op[];
   /** Maps a token's identity to the completion of the first read that returned the token. */
   readonly firstReadByToken: Map<string | number, Op>;
@@ -37,7 +37,7 @@ export class Draws implements Checker {
   readonly #options: LinearizableOptions;
   readonly #pairing = new Pairing();
   readonly #history: Op[] = [];
-  readonly #keys = new Map<string, Key>();
+  readonly #keys = new Map<string, KeyState>();
   /** Maps a token's identity to the completion of the draw that returned the token. */
   readonly #drawByToken = new Map<string | number, Op>();
   /** Maps a draw's invocation index to its token, if a result reveals the token. */
@@ -73,11 +73,11 @@ export class Draws implements Checker {
     if (this.#history.length === 0) return checkResult('unknown', 'no operation to check');
     for (const open of this.#pairing.open())
       if (open.f === 'draw') this.#stateOfKey(open).unknownDraws.push(open);
-    for (const [name, key] of this.#keys) this.#attributeTokens(name, key);
+    for (const [name, key] of this.#keys) this.#assignTokensToDraws(name, key);
     if (this.#violation !== undefined) return checkResult('invalid', this.#violation);
     const registers = new Linearizable(register(), this.#options);
     for (const op of this.#history) {
-      const written = this.#asRegister(op);
+      const written = this.#toRegisterOp(op);
       if (written !== undefined) registers.push(written);
     }
     const { verdict, summary, details } = await registers.finish();
@@ -107,14 +107,14 @@ export class Draws implements Checker {
     }
   }
 
-  #stateOfKey({ key = '' }: Op): Key {
+  #stateOfKey({ key = '' }: Op): KeyState {
     let found = this.#keys.get(key);
     if (!found) this.#keys.set(key, (found = { unknownDraws: [], firstReadByToken: new Map() }));
     return found;
   }
 
   /** Assigns each token that was read, but that no draw returned, to a draw of unknown outcome. */
-  #attributeTokens(name: string, { unknownDraws, firstReadByToken }: Key): void {
+  #assignTokensToDraws(name: string, { unknownDraws, firstReadByToken }: KeyState): void {
     const invocations = unknownDraws.sort((a, b) => a.index - b.index);
     let next = 0;
     // Maps keep the order in which tokens were first shown.
@@ -139,7 +139,7 @@ export class Draws implements Checker {
   }
 
   /** Converts a draw to a register write. Returns undefined for a draw without a known token. */
-  #asRegister(op: Op): Op | undefined {
+  #toRegisterOp(op: Op): Op | undefined {
     if (op.f !== 'draw') return op;
     const token = this.#tokens.get(this.#invocations.get(op.index) ?? op.index);
     return token === undefined ? undefined : { ...op, f: 'write', value: token };

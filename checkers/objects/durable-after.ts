@@ -38,7 +38,7 @@ export function withDurableAfter<Options extends SetOptions>(
 }
 
 /** A crashed node that explains a loss, if it held the element. */
-interface CrashedHolder {
+interface CrashedReplica {
   readonly node: NodeName;
   readonly isHolder: boolean;
 }
@@ -50,7 +50,7 @@ class DurableAfter implements Checker {
   readonly #faultLog = new FaultLog();
   readonly #observations = new SetObservations();
   /** By add: a node that is not known to hold the set, if only the crash of such a node explains the loss. */
-  readonly #unprovenHolders = new Map<number, NodeName>();
+  readonly #possibleReplicaByAdd = new Map<number, NodeName>();
 
   constructor(durableAfter: number, create: (mayBeLost: (loss: ElementLoss) => boolean) => Checker) {
     this.#durableAfterNs = durableAfter * 1e6;
@@ -64,11 +64,11 @@ class DurableAfter implements Checker {
   }
 
   async finish(): Promise<CheckResult> {
-    this.#unprovenHolders.clear();
+    this.#possibleReplicaByAdd.clear();
     const result = await this.#checker.finish();
-    if (result.verdict !== 'valid' || this.#unprovenHolders.size === 0) return result;
-    const nodes = [...new Set(this.#unprovenHolders.values())].join(', ');
-    const summary = `\`durableAfter\` excuses ${formatCount(this.#unprovenHolders.size, 'lost element')} only if ${nodes} held the set, which no operation shows; aim crashes at the nodes that answer clients, or use \`power-loss\``;
+    if (result.verdict !== 'valid' || this.#possibleReplicaByAdd.size === 0) return result;
+    const nodes = [...new Set(this.#possibleReplicaByAdd.values())].join(', ');
+    const summary = `\`durableAfter\` excuses ${formatCount(this.#possibleReplicaByAdd.size, 'lost element')} only if ${nodes} held the set, which no operation shows; aim crashes at the nodes that answer clients, or use \`power-loss\``;
     return { ...result, verdict: 'unknown', summary };
   }
 
@@ -86,12 +86,12 @@ class DurableAfter implements Checker {
       .map((add) => crashes.flatMap((crash) => this.#crashedHolders(crash, add)));
     if (explanations.some((suspects) => suspects.length === 0)) return false;
     const doubtful = explanations.find((suspects) => !suspects.some(({ isHolder }) => isHolder));
-    if (doubtful !== undefined) this.#unprovenHolders.set(loss.added, doubtful[0]!.node);
+    if (doubtful !== undefined) this.#possibleReplicaByAdd.set(loss.added, doubtful[0]!.node);
     return true;
   }
 
   /** An add may reach the node until the kill completes, and the kill may take effect as soon as it is requested. */
-  #crashedHolders(crash: Fault, add: Acknowledgement): readonly CrashedHolder[] {
+  #crashedHolders(crash: Fault, add: Acknowledgement): readonly CrashedReplica[] {
     const killed = crash.started?.index ?? Infinity;
     if (add.invoked > killed) return [];
     const nodes = nodesOf(crash);

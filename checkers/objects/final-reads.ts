@@ -33,23 +33,23 @@ interface ReadAttempt {
 }
 
 export class FinalReads {
-  readonly #readsAfterMark: FinalRead[] = [];
+  readonly #finalPhaseReads: FinalRead[] = [];
   /** The last read of each process since the last update. */
   readonly #lastReadByProcess = new Map<ProcessId, ReadAttempt>();
   /** Processes that have not ended with an unknown outcome. */
   readonly #liveProcesses = new Set<ProcessId>();
   #isFaultlineRun = false;
-  #hasRunnerMark = false;
+  #hasFinalPhaseStarted = false;
   #hasFinalFlags = false;
   #hasTimes = false;
-  #quietSince = 0;
+  #lastActivityTime = 0;
 
   push(op: Op): void {
     this.#hasTimes ||= op.time > 0;
     if (!isClientOp(op)) {
       this.#isFaultlineRun ||= isFaultlineFault(op);
-      this.#hasRunnerMark ||= op.process === 'runner' && op.f === 'final-reads';
-      this.#quietSince = op.time;
+      this.#hasFinalPhaseStarted ||= op.process === 'runner' && op.f === 'final-reads';
+      this.#lastActivityTime = op.time;
       return;
     }
     if (op.type === 'info') this.#liveProcesses.delete(op.process);
@@ -57,20 +57,22 @@ export class FinalReads {
     if (op.f === 'read') this.#read(op);
     else if (op.type === 'invoke' || op.type === 'ok') {
       this.#lastReadByProcess.clear();
-      this.#quietSince = op.time;
+      this.#lastActivityTime = op.time;
     }
   }
 
   finish(): FoundReads {
     const marked = { isSettled: true, isComplete: true, note: '' };
-    if (this.#isFaultlineRun) return { ...marked, reads: this.#readsAfterMark };
+    if (this.#isFaultlineRun) return { ...marked, reads: this.#finalPhaseReads };
     if (this.#hasFinalFlags)
       return {
         ...marked,
         reads: this.#lastReads(({ invocation, completion }) => invocation.final ?? completion?.final),
       };
     const note = '; no read is marked as final, so the last read of each process was used';
-    const late = this.#lastReads(({ invocation }) => invocation.time - this.#quietSince >= SETTLING_TIME);
+    const late = this.#lastReads(
+      ({ invocation }) => invocation.time - this.#lastActivityTime >= SETTLING_TIME,
+    );
     if (late.length > 0) return { ...marked, reads: late, note };
     const isComplete = [...this.#liveProcesses].every((process) => this.#lastReadByProcess.has(process));
     return { reads: this.#lastReads(() => true), isSettled: isComplete && !this.#hasTimes, isComplete, note };
@@ -80,7 +82,7 @@ export class FinalReads {
     this.#hasFinalFlags ||= op.final === true;
     if (op.type === 'invoke') this.#lastReadByProcess.set(op.process, { invocation: op });
     if (op.type !== 'ok') return;
-    if (this.#hasRunnerMark) this.#readsAfterMark.push({ reader: op.node ?? '', completion: op });
+    if (this.#hasFinalPhaseStarted) this.#finalPhaseReads.push({ reader: op.node ?? '', completion: op });
     const read = this.#lastReadByProcess.get(op.process);
     if (read !== undefined) read.completion = op;
   }

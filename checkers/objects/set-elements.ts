@@ -45,12 +45,12 @@ export class TrackedElement {
   }
 
   /** The invocation index of the first add that did not fail, or Infinity. */
-  get mayBeFrom(): number {
+  get firstPossibleAddIndex(): number {
     return this.#adds.reduce((min, { invoked, failed }) => (failed ? min : Math.min(min, invoked)), Infinity);
   }
 
   /** The completion index of the first successful add, or Infinity. */
-  get mustBeFrom(): number {
+  get firstAcknowledgedAddIndex(): number {
     return this.#adds.reduce(
       (min, { completed, failed }) => (failed ? min : Math.min(min, completed)),
       Infinity,
@@ -65,8 +65,9 @@ export class TrackedElement {
   /** Classifies the element, given that a read that completed at index `seen` contains it. */
   provenance(seen: number): Provenance {
     if (!this.wasAttempted) return 'phantom';
-    if (this.mayBeFrom > seen) return this.#adds.some(({ invoked }) => invoked < seen) ? 'refused' : 'early';
-    return this.mustBeFrom === Infinity ? 'recovered' : 'added';
+    if (this.firstPossibleAddIndex > seen)
+      return this.#adds.some(({ invoked }) => invoked < seen) ? 'refused' : 'early';
+    return this.firstAcknowledgedAddIndex === Infinity ? 'recovered' : 'added';
   }
 }
 

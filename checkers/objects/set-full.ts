@@ -181,7 +181,7 @@ class SetFullJudge implements ObjectJudge<SetFullDetails> {
       ended('never-read'),
     ];
     const lost = missing.filter(
-      ({ element: { mayBeFrom, line } }) =>
+      ({ element: { firstPossibleAddIndex: mayBeFrom, line } }) =>
         !this.#options.mayBeLost?.({
           added: mayBeFrom,
           known: line.known!.index,
@@ -192,11 +192,11 @@ class SetFullJudge implements ObjectJudge<SetFullDetails> {
       ...(lost.length < missing.length && { excused: missing.length - lost.length }),
       linearizable: this.#options.linearizable === true,
       attempted: asked.length,
-      acknowledged: asked.filter(({ element }) => element.mustBeFrom < Infinity).length,
+      acknowledged: asked.filter(({ element }) => element.firstAcknowledgedAddIndex < Infinity).length,
       reads: this.#reads,
       stable: stable.length + stale.length,
       neverRead: neverRead.length,
-      unproven: neverRead.filter(({ element }) => element.mustBeFrom < Infinity).length,
+      unproven: neverRead.filter(({ element }) => element.firstAcknowledgedAddIndex < Infinity).length,
       stale: toTruncatedList(stale.sort(slowestFirst), elementDetails),
       lost: toTruncatedList(lost, elementDetails),
       recovered: toTruncatedList(from('recovered'), elementDetails),
@@ -271,7 +271,7 @@ function* possibleAddIntervals(
   judged: readonly ElementOutcome[],
 ): Generator<readonly [HasLevel, OrderInterval]> {
   for (const { element } of judged) {
-    const [invoked, completed] = [element.mayBeFrom, element.mustBeFrom];
+    const [invoked, completed] = [element.firstPossibleAddIndex, element.firstAcknowledgedAddIndex];
     if (invoked === Infinity || (completed === Infinity && element.line.firstSeen === undefined)) continue;
     yield [element, { invoked, completed }];
   }

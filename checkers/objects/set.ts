@@ -137,11 +137,11 @@ class SetJudge implements ObjectJudge<SetDetails> {
     let [attempted, acknowledged, excused] = [0, 0, 0];
     for (const element of this.#elements.all()) {
       attempted++;
-      const { value, mustBeFrom } = element;
+      const { value, firstAcknowledgedAddIndex: mustBeFrom } = element;
       if (mustBeFrom === Infinity) continue;
       acknowledged++;
       if (!this.#lastRead || present.has(identityKey(value))) continue;
-      const loss = { added: element.mayBeFrom, known: mustBeFrom, missed: read.completed };
+      const loss = { added: element.firstPossibleAddIndex, known: mustBeFrom, missed: read.completed };
       if (this.#options.mayBeLost?.(loss)) excused++;
       else (mustBeFrom < read.invoked ? found.lost : found.unproven).push(value);
     }

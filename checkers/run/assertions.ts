@@ -12,7 +12,7 @@ import type { Json } from '../../history/op.ts';
 import { firstOfEachKind } from '../anomalies.ts';
 import type { Checker, CheckResult } from '../types.ts';
 import type { LogLines } from './log-lines.ts';
-import { kindOfQuote } from './log-template.ts';
+import { anomalyKindFromOutput } from './log-template.ts';
 
 export type FailedAssertion = {
   readonly node: string;
@@ -31,7 +31,7 @@ export type AssertionsDetails = {
 
 /** Limits for programs that build messages from data. */
 const MAX_FAILED_ASSERTIONS = 32;
-const MAX_MARKS = 1000;
+const MAX_REACHED_ASSERTIONS = 1000;
 
 export class Assertions implements Checker {
   readonly #outputs: readonly LogLines[];
@@ -54,7 +54,7 @@ export class Assertions implements Checker {
         const message = String(memberOf(assertion, 'message'));
         const [type, holds] = [memberOf(assertion, 'assert_type'), memberOf(assertion, 'condition') === true];
         evaluated.add(message);
-        if (holds && type !== 'always' && (marks.has(message) || marks.size < MAX_MARKS))
+        if (holds && type !== 'always' && (marks.has(message) || marks.size < MAX_REACHED_ASSERTIONS))
           marks.set(message, (marks.get(message) ?? 0) + 1);
         if (!holds && type !== 'sometimes' && !failed.has(message) && failed.size < MAX_FAILED_ASSERTIONS)
           failed.set(message, {
@@ -76,7 +76,7 @@ export class Assertions implements Checker {
     const more = failed.size > 1 ? `, and ${failed.size - 1} more` : '';
     const anomalies = firstOfEachKind(
       details.failed.map((failure) => ({
-        kind: kindOfQuote(failureText({ ...failure, location: null })),
+        kind: anomalyKindFromOutput(failureText({ ...failure, location: null })),
         summary: failureText(failure),
       })),
     );

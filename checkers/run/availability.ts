@@ -8,7 +8,7 @@
  */
 import { ByProcess } from '../../history/by-process.ts';
 import { isClientOp, type Json, type Op } from '../../history/op.ts';
-import { ByFunction } from '../by-function.ts';
+import { FunctionNameMap } from '../by-function.ts';
 import { FaultLog, displayedStartTime, wasActive, type Fault } from './faults.ts';
 import type { Checker, CheckResult } from '../types.ts';
 import { WorkloadPauses } from './workload-pauses.ts';
@@ -49,7 +49,7 @@ interface Segment {
   readonly faults: ReadonlySet<Fault>;
   readonly from: number;
   until: number;
-  readonly functions: ByFunction<Counts>;
+  readonly functions: FunctionNameMap<Counts>;
 }
 
 type Counts = { ok: number; fail: number; info: number };
@@ -139,7 +139,7 @@ export class Availability implements Checker {
       faults: new Set(this.#activeFaults),
       from: time,
       until: time,
-      functions: new ByFunction(noCounts),
+      functions: new FunctionNameMap(noCounts),
     };
     this.#segments.push(segment);
     return (this.#currentSegment = segment);

@@ -5,7 +5,7 @@
  */
 import { stripVTControlCharacters } from 'node:util';
 import { formatLogLine } from './log-lines.ts';
-import { kindOfQuote } from './log-template.ts';
+import { anomalyKindFromOutput } from './log-template.ts';
 
 export interface CrashReport {
   /** The line that shows the cause. */
@@ -29,7 +29,7 @@ interface CrashFormat {
 const CONTEXT_LINES = 200;
 const MAX_REPORTS = 100;
 /** Only the start of a line is matched, which bounds the time that the patterns take. */
-const MAX_HEADING = 1000;
+const MAX_HEADING_LENGTH = 1000;
 const DISCONNECT_PATTERN =
   /BrokenPipe|Broken pipe|ConnectionReset|Connection reset|ConnectionAborted|\bECONNRESET\b|\bEPIPE\b/;
 
@@ -97,7 +97,7 @@ export function crashReportsIn(output: Iterable<string>): readonly CrashReport[]
     const cause = FORMATS.find((format) => format.heading.test(heading))!.cause(heading, following);
     if (cause === undefined) return;
     const text = formatLogLine(cause.trim());
-    const template = kindOfQuote(text);
+    const template = anomalyKindFromOutput(text);
     if (!reports.has(template))
       reports.set(template, { text, template, heading, line, isDisconnect: DISCONNECT_PATTERN.test(text) });
   };
@@ -107,7 +107,7 @@ export function crashReportsIn(output: Iterable<string>): readonly CrashReport[]
     const text = raw.includes('\u001b') ? stripVTControlCharacters(raw) : raw;
     for (const { following } of open) following.push(text);
     if (open[0]?.following.length === CONTEXT_LINES) closeFirst();
-    const heading = text.slice(0, MAX_HEADING).trimEnd();
+    const heading = text.slice(0, MAX_HEADING_LENGTH).trimEnd();
     if (reports.size < MAX_REPORTS && ANY_HEADING.test(heading)) open.push({ heading, line, following: [] });
   }
   while (open.length > 0) closeFirst();

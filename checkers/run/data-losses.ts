@@ -59,7 +59,7 @@ export function hasLostData({ files, names }: NodeLoss): boolean {
 }
 
 /** Describes what a crash undid, such as `640 bytes of log, rename a to b`, or `nothing`. */
-export function describeUndone(loss: NodeLoss): string {
+export function describeLostWrites(loss: NodeLoss): string {
   const { files, names } = loss;
   const moreFiles = loss.moreFiles + Math.max(0, files.length - MAX_LISTED);
   const moreNames = loss.moreNames + Math.max(0, names.length - MAX_LISTED);

@@ -1,7 +1,7 @@
 /** Decides whether a node's exit is a crash of the program, and names the crash. */
 import { crashReportsIn } from './crash-reports.ts';
 import { wasActive, type Fault } from './faults.ts';
-import { kindOfQuote } from './log-template.ts';
+import { anomalyKindFromOutput } from './log-template.ts';
 
 /** The prefix of the kind of every crash. */
 export const CRASH_PREFIX = 'crash: ';
@@ -58,9 +58,9 @@ function allowsExit(fault: Fault, node: string): boolean {
 /** Returns the kind of a crash from the first line of its reason. Omits output that may be unrelated to the crash. */
 export function kindOfCrash(reason: string): string {
   const [, code, signal, cause] = EXIT_PATTERN.exec(reason) ?? [];
-  if (code === undefined && signal === undefined) return CRASH_PREFIX + kindOfQuote(reason);
+  if (code === undefined && signal === undefined) return CRASH_PREFIX + anomalyKindFromOutput(reason);
   if (cause !== undefined && (signal === undefined || isCrashReport(cause)))
-    return CRASH_PREFIX + kindOfQuote(cause);
+    return CRASH_PREFIX + anomalyKindFromOutput(cause);
   return CRASH_PREFIX + (signal === undefined ? `exit code ${code}` : `killed by ${signal}`);
 }
 

@@ -52,7 +52,7 @@ export type FaultOutcome = 'starting' | 'on' | 'stopped' | 'skipped' | 'failed';
 
 const LANE_PATTERN = /^nemesis-(\d+|hand)$/;
 /** Matches the lanes that `jepsen-faults.ts` creates for Jepsen's nemesis. */
-const FOREIGN_LANE_PATTERN = /^nemesis-(?!\d+$|hand$)/;
+const IMPORTED_LANE_PATTERN = /^nemesis-(?!\d+$|hand$)/;
 const PHASE_PATTERN = /^(.+)\.(start|stop)$/;
 
 /** Takes all ops of a history in order. */
@@ -109,14 +109,14 @@ export class FaultLog {
   }
 
   #onStarted(fault: Fault, op: Op): void {
-    const skipped = memberNamed(op.value, 'skipped');
-    fault.targets = memberNamed(op.value, 'targets') ?? null;
-    const [index, time] = ['index', 'time'].map((name) => memberNamed(memberNamed(op.value, 'since'), name));
+    const skipped = getProperty(op.value, 'skipped');
+    fault.targets = getProperty(op.value, 'targets') ?? null;
+    const [index, time] = ['index', 'time'].map((name) => getProperty(getProperty(op.value, 'since'), name));
     const isBackdated = typeof index === 'number' && typeof time === 'number';
     fault.started = isBackdated ? { index, time } : { index: op.index, time: op.time };
-    const about = memberNamed(op.value, 'about');
+    const about = getProperty(op.value, 'about');
     if (typeof about === 'string') fault.about = about;
-    const mayHalt = memberNamed(op.value, 'mayHalt');
+    const mayHalt = getProperty(op.value, 'mayHalt');
     if (Array.isArray(mayHalt)) fault.mayHalt = mayHalt;
     fault.problem = op.error ?? (typeof skipped === 'string' ? skipped : undefined);
     if (op.type !== 'ok') fault.outcome = 'failed';
@@ -129,16 +129,16 @@ export class FaultLog {
     fault.until = op.time;
     fault.undone = op.type === 'ok';
     fault.problem = op.error;
-    fault.targets = memberNamed(op.value, 'targets') ?? fault.targets;
+    fault.targets = getProperty(op.value, 'targets') ?? fault.targets;
     this.#recordObservation(fault, op);
     this.#activeFaults.delete(fault.lane);
   }
 
   #recordObservation(fault: Fault, op: Op): void {
-    const observed = memberNamed(op.value, 'observed');
+    const observed = getProperty(op.value, 'observed');
     if (observed !== undefined) fault.observed = observed === true;
-    fault.evidence = memberNamed(op.value, 'evidence') ?? fault.evidence;
-    if (memberNamed(op.value, 'idle') === true) fault.idle = true;
+    fault.evidence = getProperty(op.value, 'evidence') ?? fault.evidence;
+    if (getProperty(op.value, 'idle') === true) fault.idle = true;
   }
 }
 
@@ -158,8 +158,8 @@ export function isFaultlineFault({ process }: Op): boolean {
  * Returns whether a fault comes from another tool's history. Such histories do not record whether a fault took effect,
  * nor which faults were planned.
  */
-export function isForeign({ lane }: Fault): boolean {
-  return FOREIGN_LANE_PATTERN.test(lane);
+export function isImportedFault({ lane }: Fault): boolean {
+  return IMPORTED_LANE_PATTERN.test(lane);
 }
 
 /** Returns whether the fault was ever active. */
@@ -167,7 +167,7 @@ export function wasActive({ outcome }: Fault): boolean {
   return outcome === 'on' || outcome === 'stopped';
 }
 
-function memberNamed(value: Json | undefined, name: string): Json | undefined {
+function getProperty(value: Json | undefined, name: string): Json | undefined {
   if (typeof value !== 'object' || value === null || !(name in value)) return undefined;
   return (value as { readonly [key: string]: Json })[name];
 }

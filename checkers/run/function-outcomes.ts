@@ -1,5 +1,5 @@
 /** Counts the outcomes of each function in a run, to find functions that never succeeded and their usual error. */
-import { MISMATCH, type Json, type Op } from '../../history/op.ts';
+import { CAS_MISMATCH_ERROR, type Json, type Op } from '../../history/op.ts';
 
 /** Distinct errors counted for each function; further ones are ignored. */
 const MAX_ERRORS = 100;
@@ -63,7 +63,7 @@ class Tally {
     else if (type === 'ok') this.hasSucceeded = true;
     else {
       this.errors.add(error);
-      if (error !== MISMATCH) this.firstFailure ??= time;
+      if (error !== CAS_MISMATCH_ERROR) this.firstFailure ??= time;
     }
   }
 }

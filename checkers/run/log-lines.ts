@@ -14,12 +14,12 @@ export interface LogLines {
 export const NODE_LOG = 'node.log';
 
 const MAX_TEXT_LENGTH = 400;
-const COPIED_LINE = /^\{"time":[\d.]+,"incarnation":\d+,"event":"/;
+const CAPTURED_OUTPUT_PATTERN = /^\{"time":[\d.]+,"incarnation":\d+,"event":"/;
 const OMISSION_NOTICE = /"event":"(\[faultline: skipped |log-full")/;
 
 /** Returns the line of output that a record of `node.log` holds. Returns any other line unchanged. */
 export function extractOutputLine(line: string): string {
-  if (!COPIED_LINE.test(line) || !line.endsWith('"}')) return line;
+  if (!CAPTURED_OUTPUT_PATTERN.test(line) || !line.endsWith('"}')) return line;
   const strings = jsonStringValues(line);
   return strings.length === 1 ? strings[0]! : line;
 }
@@ -50,17 +50,20 @@ export function isRemovalNotice(line: string): boolean {
 
 /** Finds the nodes of which some output is in none of their logs, because it exceeded the size limit. */
 export class LostOutput {
-  readonly #isCopiedByNode = new Map<string, boolean>();
+  readonly #hasCapturedOutputByNode = new Map<string, boolean>();
   readonly #nodesWithRemovedOutput = new Set<string>();
 
   push({ node, file }: LogLines, line: string): void {
     if (file !== NODE_LOG) {
       if (isRemovalNotice(line)) this.#nodesWithRemovedOutput.add(node);
-    } else if (OMISSION_NOTICE.test(line)) this.#isCopiedByNode.set(node, false);
-    else if (!this.#isCopiedByNode.has(node) && COPIED_LINE.test(line)) this.#isCopiedByNode.set(node, true);
+    } else if (OMISSION_NOTICE.test(line)) this.#hasCapturedOutputByNode.set(node, false);
+    else if (!this.#hasCapturedOutputByNode.has(node) && CAPTURED_OUTPUT_PATTERN.test(line))
+      this.#hasCapturedOutputByNode.set(node, true);
   }
 
   get nodes(): readonly string[] {
-    return [...this.#nodesWithRemovedOutput].filter((node) => this.#isCopiedByNode.get(node) !== true);
+    return [...this.#nodesWithRemovedOutput].filter(
+      (node) => this.#hasCapturedOutputByNode.get(node) !== true,
+    );
   }
 }

@@ -17,7 +17,7 @@ import {
   jsonStringValues,
   type LogLines,
 } from './log-lines.ts';
-import { kindOfQuote } from './log-template.ts';
+import { anomalyKindFromOutput } from './log-template.ts';
 
 export type LogPatternDetails = {
   /** The regular expression as a string. */
@@ -128,13 +128,13 @@ export class LogPattern implements Checker {
     else if (copies > 0) return void this.#copiedLineCounts.set(plain, copies - 1);
     this.#matches.count++;
     if (this.#matches.first.length < MAX_LISTED_MATCHES) this.#matches.first.push(match);
-    const template = kindOfQuote(plain);
+    const template = anomalyKindFromOutput(plain);
     if (this.#anomalies.has(template)) return;
     const summary = matchText(match);
     if (this.#anomalies.size < MAX_TEMPLATES)
       // Name `node.log` in the kind, so that it does not depend on whether the line was copied there.
       this.#anomalies.set(template, {
-        kind: kindOfQuote(matchText({ ...place, file: NODE_LOG, text: plain })),
+        kind: anomalyKindFromOutput(matchText({ ...place, file: NODE_LOG, text: plain })),
         summary,
       });
     else this.#anomalies.set(TOO_MANY_TEMPLATES, { kind: TOO_MANY_TEMPLATES, summary });

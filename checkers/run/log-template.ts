@@ -13,7 +13,7 @@ export function templateOf(line: string): string {
 }
 
 /** Returns the kind of an anomaly whose description ends with a quotation of the program's output. */
-export function kindOfQuote(description: string): string {
+export function anomalyKindFromOutput(description: string): string {
   return templateOf(description.replace(/\{".*/s, messageOf)).slice(0, MAX_KIND_LENGTH);
 }
 

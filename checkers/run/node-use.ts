@@ -2,7 +2,7 @@
 import type { Op } from '../../history/op.ts';
 import { ErrorCounts } from './function-outcomes.ts';
 
-export class NodeUse {
+export class UnobservedNodeTracker {
   readonly #servingNodes = new Set<string>();
   readonly #errors = new Map<string, ErrorCounts>();
 

@@ -15,7 +15,7 @@ import { lossesOf, summarizeLosses, type TimedLoss } from './data-losses.ts';
 import { CRASH_PREFIX, EXTERNAL_CAUSE, isCrash, kindOfCrash } from './exits.ts';
 import { FaultLog, isFaultlineFault, type Fault } from './faults.ts';
 import type { LogLines } from './log-lines.ts';
-import { kindOfQuote } from './log-template.ts';
+import { anomalyKindFromOutput } from './log-template.ts';
 import { loggedCrashesIn, type LoggedCrash } from './logged-crashes.ts';
 import { Restarts, type FailedRestart } from './restarts.ts';
 
@@ -61,7 +61,7 @@ export class Nodes implements Checker {
   /** Whether Faultline recorded the history. Histories of other tools do not record node exits. */
   #isFaultlineRun = false;
   #isAttached = false;
-  #hasServed = false;
+  #hasSuccessfulOp = false;
 
   constructor(options: NodesOptions = {}) {
     this.#options = options;
@@ -69,7 +69,7 @@ export class Nodes implements Checker {
 
   push(op: Op): void {
     if (isClientOp(op)) {
-      this.#hasServed ||= op.type === 'ok';
+      this.#hasSuccessfulOp ||= op.type === 'ok';
       return this.#restarts.push(op, undefined);
     }
     this.#restarts.push(op, this.#faults.push(op));
@@ -83,20 +83,20 @@ export class Nodes implements Checker {
       time: op.time,
       reason: op.error ?? '',
     };
-    const isRestartDisturbed = this.#restarts.isDisturbed(exit.node, faults);
+    const isRestartDisturbed = this.#restarts.isRestartDisturbed(exit.node, faults);
     const isSecondRestart = this.#restarts.isSecondRestart(exit.node);
     const failedRestart = this.#restarts.failedRestart(op, faults);
     // The exit at a second restart adds nothing if the first one was already a violation.
     const last = this.#nodeExits.findLast(({ node }) => node === exit.node);
     if (isSecondRestart && (last?.failedRestart ?? last?.isCrash) !== undefined) return;
     if (failedRestart !== undefined) this.#nodeExits.push({ ...exit, failedRestart });
-    else if (isCrash(exit, { faults, hasServed: this.#hasServed, isRestartDisturbed }))
+    else if (isCrash(exit, { faults, hasServed: this.#hasSuccessfulOp, isRestartDisturbed }))
       this.#nodeExits.push({ ...exit, isCrash: true });
     else this.#nodeExits.push(exit);
   }
 
   finish(): CheckResult {
-    const ended = this.#nodeExits.map((end) => ({ ...end, because: this.#excuseFor(end) }));
+    const ended = this.#nodeExits.map((end) => ({ ...end, because: this.#whyExitIsExpected(end) }));
     const losses = lossesOf(this.#faults.faults);
     const { crashes, warnings } = this.#crashesInLogs();
     const logged = crashes.map(({ node, file, line, text }) => ({ node, file, line, text }));
@@ -126,13 +126,13 @@ export class Nodes implements Checker {
     if (!this.#isFaultlineRun) return result('valid', 'the history does not record node exits');
     return result(
       'valid',
-      [`no node exited unexpectedly${describeExcused(ended)}`, ...summarizeLosses(losses)].join('; '),
+      [`no node exited unexpectedly${describeExpectedExits(ended)}`, ...summarizeLosses(losses)].join('; '),
     );
   }
 
-  #excuseFor(end: NodeEnd): string | null {
+  #whyExitIsExpected(end: NodeEnd): string | null {
     if (end.how !== 'halted' || end.failedRestart !== undefined) return null;
-    return this.#faults.faults.find((fault) => excusesExit(fault, end))?.name ?? null;
+    return this.#faults.faults.find((fault) => faultExplainsExit(fault, end))?.name ?? null;
   }
 
   /** Returns the crashes in the logs that are violations, and warnings about the others. */
@@ -170,7 +170,7 @@ function exitAnomaly({ node, how, time, reason, failedRestart }: NodeEnd): Anoma
   const what = failedRestart === undefined ? `${how} unexpectedly` : 'could not restart on its own data';
   const text = `${node} ${what} at ${(time / 1e9).toFixed(1)} s: ${reasonLine(reason)}`;
   return {
-    kind: failedRestart === undefined ? kindOfCrash(reasonLine(reason)) : kindOfQuote(text),
+    kind: failedRestart === undefined ? kindOfCrash(reasonLine(reason)) : anomalyKindFromOutput(text),
     summary: how === 'exited' ? `${text}; see nodes/${node}/node.log` : text,
   };
 }
@@ -185,7 +185,7 @@ export function reasonLine(reason: string): string {
   return first.endsWith(':') ? `${first} ${rest.map((line) => line.trim()).join(' | ')}` : first;
 }
 
-function excusesExit(
+function faultExplainsExit(
   { name, mayHalt, from, until, outcome, undone }: Fault,
   { node, time }: NodeEnd,
 ): boolean {
@@ -194,7 +194,7 @@ function excusesExit(
   return outcome === 'on' || (undone && until !== undefined && time <= until);
 }
 
-function describeExcused(ended: NodesDetails['ended']): string {
+function describeExpectedExits(ended: NodesDetails['ended']): string {
   if (ended.length === 0) return '';
   const nodes = new Set(ended.map(({ node, because }) => `${node} (${because})`));
   return `; ${ended.length} halted as expected after a fault: ${[...nodes].join(', ')}`;

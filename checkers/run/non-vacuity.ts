@@ -12,15 +12,20 @@
  *
  * `details`: `NonVacuityDetails`.
  */
-import { isClientOp, MISMATCH, type Op } from '../../history/op.ts';
+import { isClientOp, CAS_MISMATCH_ERROR, type Op } from '../../history/op.ts';
 import { bystanderWarnings, mayAffect } from './bystanders.ts';
 import { Diagnosis } from './diagnosis.ts';
-import { FaultLog, isForeign, displayedStartTime, wasActive, type Fault } from './faults.ts';
+import { FaultLog, isImportedFault, displayedStartTime, wasActive, type Fault } from './faults.ts';
 import type { Checker, CheckResult } from '../types.ts';
 import { ErrorCounts, FunctionOutcomes, type FailedFunction } from './function-outcomes.ts';
 import type { LogLines } from './log-lines.ts';
-import { NodeUse } from './node-use.ts';
-import { killedByShutdown, whyNeverActive, otherMomentsText, withoutEffectText } from './vacuity-advice.ts';
+import { UnobservedNodeTracker } from './node-use.ts';
+import {
+  killedByShutdown,
+  whyNeverActive,
+  describeObservedTriggers,
+  withoutEffectText,
+} from './vacuity-advice.ts';
 import { parseMachineLoad, neverSucceededText, trafficText, type MachineLoad } from './traffic-text.ts';
 import { WorkloadPauses } from './workload-pauses.ts';
 
@@ -78,7 +83,7 @@ export class NonVacuity implements Checker {
   readonly #pauses = new WorkloadPauses();
   readonly #reachedMarks = new Set<string>();
   readonly #functions = new FunctionOutcomes();
-  readonly #nodes = new NodeUse();
+  readonly #nodes = new UnobservedNodeTracker();
   /** Errors before the final reads, without compare-and-set mismatches. */
   readonly #errors = new ErrorCounts();
   /** The nodes that clients depend on, if the run has others. */
@@ -95,7 +100,7 @@ export class NonVacuity implements Checker {
   #hasLostNode = false;
   #machineLoad: MachineLoad | undefined;
   /** Why the host lost control of a node. */
-  #lostControl: string | undefined;
+  #controlLossReason: string | undefined;
   /** Connections from other programs that were closed. */
   #foreignConnections = 0;
 
@@ -110,7 +115,7 @@ export class NonVacuity implements Checker {
       if (op.type === 'ok') {
         this.#okOps++;
         if (this.#isInFinalReads) this.#okFinalReads++;
-      } else if (op.type !== 'invoke' && !this.#isInFinalReads && op.error !== MISMATCH)
+      } else if (op.type !== 'invoke' && !this.#isInFinalReads && op.error !== CAS_MISMATCH_ERROR)
         this.#errors.add(op.error);
       if (this.#requirements.workload) this.#functions.push(op);
       if (this.#requirements.workload?.nodes) this.#nodes.push(op);
@@ -125,7 +130,8 @@ export class NonVacuity implements Checker {
       if (op.process === 'runner' && op.f === 'final-reads') this.#isInFinalReads = true;
       if (op.process === 'host' && (op.f === 'node.exited' || op.f === 'node.halted'))
         this.#hasLostNode = true;
-      if (op.process === 'host' && op.f === 'lost') this.#lostControl = op.error ?? 'lost control of a node';
+      if (op.process === 'host' && op.f === 'lost')
+        this.#controlLossReason = op.error ?? 'lost control of a node';
       if (op.process === 'host' && op.f === 'needed' && Array.isArray(op.value))
         this.#neededNodes = op.value.map(String);
       if (op.process === 'host' && op.f === 'machine') this.#machineLoad = parseMachineLoad(op);
@@ -138,22 +144,24 @@ export class NonVacuity implements Checker {
 
   finish(): CheckResult {
     const { faults } = this.#faultLog;
-    const on = faults.filter((fault) => wasActive(fault) && !fault.idle && !this.#isExcused(fault));
+    const on = faults.filter(
+      (fault) => wasActive(fault) && !fault.idle && !this.#isIneffectiveFaultAllowed(fault),
+    );
     const observed = on.filter((fault) => fault.observed === true);
     const needed = this.#neededNodes;
     const failed = this.#functions.neverSucceeded();
-    const untested = failed.filter((f) => !this.#isHarmless(f, on));
+    const untested = failed.filter((f) => !this.#isFailureOnlyWarning(f, on));
     const lacks = [
-      ...(this.#lostControl === undefined ? [] : [this.#lostControl]),
+      ...(this.#controlLossReason === undefined ? [] : [this.#controlLossReason]),
       ...(this.#hasOverrun ? [OVERRUN_TEXT] : []),
       ...this.#trafficProblems(untested),
       ...this.#idleLanes(on),
-      ...faults.filter((fault) => !this.#isExcused(fault)).flatMap(missingEffectProblems),
+      ...faults.filter((fault) => !this.#isIneffectiveFaultAllowed(fault)).flatMap(missingEffectProblems),
       ...this.#missingMarks(),
     ];
     const hasFailedAlways =
       this.#okOps === this.#okFinalReads ||
-      (this.#isInFinalReads && untested.some(({ error }) => error?.error !== MISMATCH));
+      (this.#isInFinalReads && untested.some(({ error }) => error?.error !== CAS_MISMATCH_ERROR));
     const diagnosis = hasFailedAlways ? this.#diagnosis.sentences(this.#readLogs()) : [];
     const details: NonVacuityDetails = {
       okOps: this.#okOps,
@@ -172,14 +180,14 @@ export class NonVacuity implements Checker {
     const summary =
       lacks.length > 0
         ? `inconclusive run: ${lacks[0]}${more}`
-        : `${this.#okOps} ok ops${faultsText(on, observed.length)}${this.#interventionsText()}`;
+        : `${this.#okOps} ok ops${faultsText(on, observed.length)}${this.#describeInterruptions()}`;
     const warnings = [
       ...diagnosis,
       ...faults
-        .filter((fault) => fault.name === 'shutdown' && this.#isExcused(fault))
+        .filter((fault) => fault.name === 'shutdown' && this.#isIneffectiveFaultAllowed(fault))
         .flatMap(missingEffectProblems),
       ...(needed ? bystanderWarnings(on, needed) : []),
-      ...(lacks.length > 0 ? faults.flatMap(otherMomentsText) : []),
+      ...(lacks.length > 0 ? faults.flatMap(describeObservedTriggers) : []),
       ...failed.filter((f) => !untested.includes(f)).map(neverSucceededText),
       ...(this.#isInFinalReads && this.#okOps > 0
         ? this.#nodes.warnings(this.#requirements.workload?.nodes ?? [])
@@ -194,7 +202,7 @@ export class NonVacuity implements Checker {
    * another fault made its node unavailable, a program may need more than the time limit to shut down, and a short
    * delay may meet no message.
    */
-  #isExcused(fault: Fault): boolean {
+  #isIneffectiveFaultAllowed(fault: Fault): boolean {
     if (this.#requirements.lanes !== 'some' || fault.observed !== false) return false;
     if (fault.name === 'delay') return true;
     if (fault.name !== 'do') return killedByShutdown(fault).length > 0;
@@ -209,14 +217,14 @@ export class NonVacuity implements Checker {
    * Returns whether a function that never succeeded should cause only a warning. A few cas mismatches can happen by
    * chance, and an operation that the plan lists may be meant to mismatch, or to fail after a fault.
    */
-  #isHarmless({ error, invoked, firstFailure }: FailedFunction, faults: readonly Fault[]): boolean {
-    if (error?.error === MISMATCH && invoked < MIN_CAS_ATTEMPTS) return true;
+  #isFailureOnlyWarning({ error, invoked, firstFailure }: FailedFunction, faults: readonly Fault[]): boolean {
+    if (error?.error === CAS_MISMATCH_ERROR && invoked < MIN_CAS_ATTEMPTS) return true;
     if (this.#requirements.workload?.isScripted !== true || error === undefined) return false;
     return firstFailure === undefined || faults.some(({ from }) => from <= firstFailure);
   }
 
   /** Pauses, an early end and foreign connections, as a suffix for the summary. */
-  #interventionsText(): string {
+  #describeInterruptions(): string {
     const paused = this.#pauses.pausedBetween(0, this.#lastOpTime);
     const seconds = (ns: number): string => `${(ns / 1e9).toFixed(1)} s`;
     return [
@@ -288,13 +296,13 @@ export class NonVacuity implements Checker {
 /** Returns an empty string if no fault is recorded, because other tools' histories may omit faults. */
 function faultsText(on: readonly Fault[], observed: number): string {
   if (on.length === 0) return '';
-  const foreign = on.filter(isForeign).length;
+  const foreign = on.filter(isImportedFault).length;
   const [count, how] = foreign > 0 ? [foreign, 'recorded'] : [observed, 'observed'];
   return `, ${count} ${count === 1 ? 'fault' : 'faults'} ${how}`;
 }
 
 function missingEffectProblems(fault: Fault): string[] {
-  if (isForeign(fault)) return [];
+  if (isImportedFault(fault)) return [];
   const { name, lane, outcome, observed, idle, problem } = fault;
   const which = `${name} of ${lane} at ${(displayedStartTime(fault) / 1e9).toFixed(1)} s`;
   if (outcome === 'failed') return [`${which} failed${problem === undefined ? '' : `: ${problem}`}`];

@@ -17,7 +17,7 @@ import { isClientOp, type Json, type Op } from '../../history/op.ts';
 import type { Checker, CheckResult } from '../types.ts';
 import { FaultLog } from './faults.ts';
 import { ErrorCounts } from './function-outcomes.ts';
-import type { Unreadable } from './unreadable.ts';
+import type { UnreadableKeysChecker } from './unreadable.ts';
 
 export type RecoveryDetails = {
   readonly finalReads: number;
@@ -34,12 +34,12 @@ export type RecoveryDetails = {
 interface RecoveryOptions {
   readonly isViolationExpected?: boolean;
   /** The run's check for unreadable data. A system that answers with an error for lost data is not stuck. */
-  readonly unreadable?: Pick<Unreadable, 'keys'>;
+  readonly unreadable?: Pick<UnreadableKeysChecker, 'keys'>;
 }
 
 export class Recovery implements Checker {
   readonly #isViolationExpected: boolean;
-  readonly #unreadable: Pick<Unreadable, 'keys'> | undefined;
+  readonly #unreadableKeysChecker: Pick<UnreadableKeysChecker, 'keys'> | undefined;
   #isServing = false;
   #startTime: number | undefined;
   #lastOk: number | undefined;
@@ -51,10 +51,10 @@ export class Recovery implements Checker {
   readonly #faults = new FaultLog();
   readonly #readErrors = new ErrorCounts();
   #finalWrite: Op | undefined;
-  #stuckReport: Op | undefined;
+  #recoveryTimeoutOp: Op | undefined;
 
   constructor({ isViolationExpected = false, unreadable }: RecoveryOptions = {}) {
-    this.#unreadable = unreadable;
+    this.#unreadableKeysChecker = unreadable;
     this.#isViolationExpected = isViolationExpected;
   }
 
@@ -63,7 +63,7 @@ export class Recovery implements Checker {
     if (op.process === 'host' && op.f === 'node.status') this.#nodes[op.node ?? ''] = op.value ?? null;
     if (op.process === 'runner' && op.f === 'final-write') this.#finalWrite = op;
     this.#faults.push(op);
-    if (op.process === 'runner' && op.f === 'stuck') this.#stuckReport = op;
+    if (op.process === 'runner' && op.f === 'stuck') this.#recoveryTimeoutOp = op;
     if (op.process === 'runner' && op.f === 'final-reads') this.#startTime = op.time;
     if (this.#startTime === undefined || typeof op.process !== 'number') return;
     if (op.type === 'invoke') {
@@ -87,13 +87,13 @@ export class Recovery implements Checker {
       this.#startTime === undefined || this.#lastOk === undefined
         ? null
         : (this.#lastOk - this.#startTime) / 1e9;
-    const within = fieldOf(this.#stuckReport?.value, 'within');
+    const within = fieldOf(this.#recoveryTimeoutOp?.value, 'within');
     const details: RecoveryDetails = {
       finalReads: this.#reads.size,
       unanswered,
       seconds,
       ...(this.#finalWrite && { write: this.#finalWrite.value ?? null }),
-      stuck: this.#stuckReport === undefined ? null : { within, nodes: this.#nodes },
+      stuck: this.#recoveryTimeoutOp === undefined ? null : { within, nodes: this.#nodes },
     };
     const result = (verdict: CheckResult['verdict'], summary: string): CheckResult => ({
       checker: 'recovery',
@@ -104,25 +104,25 @@ export class Recovery implements Checker {
     if (this.#startTime === undefined) return result('unknown', 'the run ended before its final reads');
     const writeFailure = this.#writeFailure();
     const limit = `within ${Number(within) / 1000} s of virtual time after all faults were healed`;
-    if (this.#stuckReport !== undefined && writeFailure !== undefined) {
+    if (this.#recoveryTimeoutOp !== undefined && writeFailure !== undefined) {
       const summary = `writes stuck: reads are answered, but no write succeeded ${limit}; ${writeFailure}`;
       return { ...result('invalid', summary), anomalies: [{ kind: 'writes stuck', summary }] };
     }
     if (this.#reads.size === 0) return result('unknown', 'there were no final reads');
-    if (this.#stuckReport !== undefined && !this.#isServing && this.#isViolationExpected) {
+    if (this.#recoveryTimeoutOp !== undefined && !this.#isServing && this.#isViolationExpected) {
       return result(
         'unknown',
         'no client request was ever answered, which is not the violation that the plan expects; check nodes/*/node.log for the cause, and run the plan without faults and bugs first',
       );
     }
-    const lost = new Set(this.#unreadable?.keys().map(({ key }) => key));
+    const lost = new Set(this.#unreadableKeysChecker?.keys().map(({ key }) => key));
     const isLost = (keys: string): boolean => lost.has(keys) || keys.split(' ').some((key) => lost.has(key));
     if (unanswered.length > 0 && unanswered.every(isLost))
       return result(
         'unknown',
         `${unanswered.length} of ${this.#reads.size} final reads failed on unreadable data`,
       );
-    if (this.#stuckReport !== undefined) {
+    if (this.#recoveryTimeoutOp !== undefined) {
       const summary = `stuck: ${unanswered.length} of ${this.#reads.size} final reads were not answered ${limit}`;
       const error = this.#readErrors.mostCommon()?.error;
       const cause = error === undefined ? '' : `; most common error: ${error}`;

@@ -50,7 +50,7 @@ export class Restarts {
   }
 
   /** Returns whether the node has not answered a client since a restart that another fault may have disturbed. */
-  isDisturbed(node: string, faults: readonly Fault[]): boolean {
+  isRestartDisturbed(node: string, faults: readonly Fault[]): boolean {
     const restart = this.#latestRestarts.get(node);
     return restart !== undefined && faults.some((other) => mayExplainFailure(other, node, restart));
   }

@@ -5,7 +5,7 @@
  */
 import { ByProcess } from '../../history/by-process.ts';
 import { isClientOp, type Op, type OpType } from '../../history/op.ts';
-import { ByFunction } from '../by-function.ts';
+import { FunctionNameMap } from '../by-function.ts';
 import type { Checker, CheckResult } from '../types.ts';
 import { Latencies } from './latencies.ts';
 import { WorkloadPauses } from './workload-pauses.ts';
@@ -45,7 +45,7 @@ const NS_PER_MS = 1e6;
 const NS_PER_SECOND = 1e9;
 
 export class Stats implements Checker {
-  readonly #functions = new ByFunction(() => new Tally());
+  readonly #functions = new FunctionNameMap(() => new Tally());
   readonly #pendingInvocations = new ByProcess<Op>();
   readonly #pauses = new WorkloadPauses();
   #firstOpTime: number | undefined;

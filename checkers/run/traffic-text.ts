@@ -1,5 +1,5 @@
 /** Messages that explain why too few operations succeeded, and what to change. */
-import { MISMATCH, type Json, type Op } from '../../history/op.ts';
+import { CAS_MISMATCH_ERROR, type Json, type Op } from '../../history/op.ts';
 import type { ErrorCounts, FailedFunction } from './function-outcomes.ts';
 
 /** Below this share of idle CPU time, the machine limits the system's throughput. */
@@ -39,7 +39,7 @@ export interface TrafficCounts {
 export function neverSucceededText({ name, invoked, error }: FailedFunction): string {
   const text = `no ${name} succeeded (0 of ${invoked})`;
   if (error === undefined) return `${text}: none was answered`;
-  if (error.error === MISMATCH)
+  if (error.error === CAS_MISMATCH_ERROR)
     return `${text}: ${error.count} found an unexpected value; check that the workload writes the values it expects, and how the client sends them`;
   return `${text}; most common error (${error.count} of ${invoked}): ${error.error}`;
 }

@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import type { Op } from '../../history/op.ts';
 import { errorKind } from './error-kind.ts';
 import { Recovery } from './recovery.ts';
-import { Unreadable } from './unreadable.ts';
+import { UnreadableKeysChecker } from './unreadable.ts';
 
 type Entry = Omit<Op, 'index' | 'time'>;
 
@@ -33,7 +33,7 @@ const READ_OF_OTHER_KEY = completedOperation({ f: 'get', key: 'k2' });
 const LOST_CHUNK_ERROR = 'status 500: read chunk: 404';
 
 function resultOf(...parts: readonly (Entry | readonly Entry[])[]) {
-  const checker = new Unreadable();
+  const checker = new UnreadableKeysChecker();
   for (const [index, entry] of parts.flat().entries()) checker.push({ ...entry, index, time: index });
   return checker.finish();
 }
@@ -221,7 +221,7 @@ test.each([
 ])(
   'with failing final reads of %s, the recovery check reports a stall only if a key is not known to be unreadable',
   (_, more, verdict) => {
-    const unreadable = new Unreadable();
+    const unreadable = new UnreadableKeysChecker();
     const recovery = new Recovery({ unreadable });
     const entries = [
       completedOperation(PUT),

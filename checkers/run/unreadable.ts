@@ -21,7 +21,7 @@ import { errorKind } from './error-kind.ts';
 import { FaultLog } from './faults.ts';
 
 /** The number of last attempts that decide, and the least number. */
-const DECIDING_ATTEMPTS = 10;
+const RECENT_ATTEMPT_COUNT = 10;
 const MIN_ATTEMPTS = 3;
 const NON_WRITE_FUNCTIONS = ['get', 'read', 'open', 'poll', 'close'];
 const READ_STEPS = ['r', 'read', 'select'];
@@ -44,7 +44,7 @@ interface FinalRead {
   failures: Op[] | undefined;
 }
 
-export class Unreadable implements Checker {
+export class UnreadableKeysChecker implements Checker {
   readonly #faults = new FaultLog();
   readonly #pendingInvocations = new Map<ProcessId, Op>();
   /** By key: the invocation and the completion of the last acknowledged write. */
@@ -136,7 +136,7 @@ export class Unreadable implements Checker {
     read.failures =
       completion.type === 'ok'
         ? undefined
-        : read.failures && [...read.failures, completion].slice(-DECIDING_ATTEMPTS);
+        : read.failures && [...read.failures, completion].slice(-RECENT_ATTEMPT_COUNT);
   }
 
   #unreadableKeyOf({ f, keys, failures = [] }: FinalRead): UnreadableKey | undefined {

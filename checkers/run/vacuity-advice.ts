@@ -2,13 +2,13 @@
 import type { Json } from '../../history/op.ts';
 import type { Fault } from './faults.ts';
 
-const MOMENT_NOT_REACHED = /^(the moment .* never came); (.*)$/;
+const TRIGGER_NOT_REACHED = /^(the moment .* never came); (.*)$/;
 
 /** Explains why a lane's fault was never active, and what to change. */
 export function whyNeverActive({ idle, name, problem }: Fault): string {
   if (idle) return `the fault had nothing to affect${idleFaultDetail(name)}`;
   if (problem === undefined) return 'the fault did not start';
-  const missed = MOMENT_NOT_REACHED.exec(problem);
+  const missed = TRIGGER_NOT_REACHED.exec(problem);
   if (missed !== null) return missed[1]!;
   if (/leader/.test(problem)) {
     return `${problem}; raise \`after\`, or use \`target: random\``;
@@ -24,8 +24,8 @@ export function whyNeverActive({ idle, name, problem }: Fault): string {
  * For a fault that was skipped because its trigger (a file operation or reply) never occurred, lists the triggers that
  * did occur.
  */
-export function otherMomentsText({ lane, problem = '' }: Fault): string[] {
-  const others = MOMENT_NOT_REACHED.exec(problem)?.[2];
+export function describeObservedTriggers({ lane, problem = '' }: Fault): string[] {
+  const others = TRIGGER_NOT_REACHED.exec(problem)?.[2];
   return others === undefined ? [] : [`while ${lane} waited, ${others}`];
 }
 

@@ -34,9 +34,9 @@ export const changeText = ({ key, value }: Change): string =>
   value === null ? `the deletion of ${key}` : `${key}=${formatValue(value)}`;
 
 export class Changes {
-  readonly known = new Map<number, KnownPosition>();
+  readonly knownPositions = new Map<number, KnownPosition>();
   /** The acknowledged write with the highest position so far. */
-  highest: KnownPosition | undefined;
+  highestAcknowledged: KnownPosition | undefined;
   readonly #onBreach: (breach: RuleViolation) => void;
   readonly #putsById = new Map<string, WriteOperation>();
   /** The deletions of each key that are pending or have an unknown outcome, oldest first. */
@@ -65,7 +65,7 @@ export class Changes {
         throw new MalformedOpError(invocation, 'expected a unique value');
       else this.#putsById.set(idOf(change), write);
     }
-    this.#pending.set(write.op, { write, floor: this.highest });
+    this.#pending.set(write.op, { write, floor: this.highestAcknowledged });
   }
 
   completed(invocation: Op, completion: Op): void {
@@ -78,7 +78,7 @@ export class Changes {
     if (write.outcome === 'fail' || (invocation.f === 'delete' && completion.value == null)) return;
     const position = parsePosition(completion.value);
     if (position === undefined) throw new MalformedOpError(completion, 'expected a position, as an integer');
-    const other = this.known.get(position);
+    const other = this.knownPositions.get(position);
     if (floor !== undefined && position <= floor.position) {
       const what = `op ${write.op} got position ${position}, although op ${floor.op} had already got ${floor.position}`;
       this.#onBreach({ kind: 'position went back', what, ops: [floor.op, write.op] });
@@ -87,7 +87,7 @@ export class Changes {
       this.#onBreach({ kind: 'position reused', what, ops: [other.op, write.op] });
     }
     const known = this.#recordPosition(position, write.op, write);
-    if (position > (this.highest?.position ?? -Infinity)) this.highest = known;
+    if (position > (this.highestAcknowledged?.position ?? -Infinity)) this.highestAcknowledged = known;
   }
 
   /**
@@ -99,7 +99,7 @@ export class Changes {
     const got = `op ${poll} received ${changeText(event)} at position ${position}`;
     const breach = (kind: string, why: string, other?: number): void =>
       this.#onBreach({ kind, what: `${got}, ${why}`, ops: other === undefined ? [poll] : [other, poll] });
-    const known = this.known.get(position);
+    const known = this.knownPositions.get(position);
     if (known !== undefined && !known.changes.some((change) => idOf(change) === idOf(event)))
       return breach(
         'conflicting event',
@@ -132,7 +132,7 @@ export class Changes {
       ({ outcome, placed }) => outcome === 'unknown' && placed === undefined,
     );
     const overwritten = new Set(unplaced.flatMap(({ changes }) => changes.map(({ key }) => key)));
-    return [...this.known.values()]
+    return [...this.knownPositions.values()]
       .sort((a, b) => b.position - a.position)
       .flatMap((known) => {
         const changes = known.changes.filter(({ key }) => !overwritten.has(key));
@@ -145,7 +145,7 @@ export class Changes {
   #recordPosition(position: number, op: number, write: WriteOperation): KnownPosition {
     write.placed = { position, op };
     const known = { position, changes: write.changes, op, write };
-    if (!this.known.has(position)) this.known.set(position, known);
+    if (!this.knownPositions.has(position)) this.knownPositions.set(position, known);
     return known;
   }
 }

@@ -43,7 +43,7 @@ export class Stream {
     this.#lastAdvance = { op: open, what: `was opened from position ${from}` };
   }
 
-  pollLost(): void {
+  recordLostPoll(): void {
     this.#mayHaveMissed = true;
   }
 

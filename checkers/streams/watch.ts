@@ -74,11 +74,11 @@ export class Watch implements Checker {
 
   finish(): CheckResult {
     if (this.#problem !== undefined) return checkResult('unknown', this.#problem);
-    const events = this.#learnEvents();
+    const events = this.#recordPolledEvents();
     const { streams, final, spans } = this.#followStreams();
     if (this.#breaches.length > 0) return resultForBreaches('watch', this.#breaches);
     if (events === 0) return checkResult('unknown', 'no stream delivered an event');
-    const last = this.#changes.highest?.position ?? -Infinity;
+    const last = this.#changes.highestAcknowledged?.position ?? -Infinity;
     const behind = [...final].find(([, { isOpen, next }]) => isOpen && next <= last);
     if (behind !== undefined)
       return checkResult(
@@ -93,7 +93,7 @@ export class Watch implements Checker {
       !faults.some(({ index }) => spans.some(([from, until]) => from < index && index < until))
     )
       return checkResult('unknown', 'no stream was open when a fault began');
-    const changes = formatCount(this.#changes.known.size, 'change');
+    const changes = formatCount(this.#changes.knownPositions.size, 'change');
     const repeats = streams.reduce((sum, stream) => sum + stream.repeats, 0);
     const gaps = streams.reduce((sum, stream) => sum + stream.excusedGaps, 0);
     const excused = gaps > 0 && `with ${formatCount(gaps, 'gap')} after a poll of unknown outcome`;
@@ -136,7 +136,7 @@ export class Watch implements Checker {
   }
 
   /** Records the events that the polls returned as known changes, and returns their number. */
-  #learnEvents(): number {
+  #recordPolledEvents(): number {
     let count = 0;
     for (const step of this.#streamOperations) {
       const items = step.f === 'poll' ? (step.items ?? []) : [];
@@ -155,7 +155,7 @@ export class Watch implements Checker {
       known:
         this.#delivery === 'latest'
           ? this.#changes.latest()
-          : [...this.#changes.known.values()].sort((a, b) => a.position - b.position),
+          : [...this.#changes.knownPositions.values()].sort((a, b) => a.position - b.position),
       wasTrimmed: (position, index) =>
         trims.findLast(([op, trimmed]) => op < index && trimmed >= position) !== undefined,
       onBreach: (breach) => this.#breaches.push(breach),
@@ -171,7 +171,7 @@ export class Watch implements Checker {
         open.set(step.stream, opened);
         spans.set(opened, [step.op, step.op]);
       } else if (step.f === 'close') open.delete(step.stream);
-      else if (step.items === undefined) stream?.pollLost();
+      else if (step.items === undefined) stream?.recordLostPoll();
       else if (stream !== undefined) {
         for (const item of step.items) stream.checkItem(item, step.op, step.end);
         spans.set(stream, [spans.get(stream)![0], step.end]);

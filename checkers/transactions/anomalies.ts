@@ -1,6 +1,6 @@
 /** Chooses which proofs a verdict shows, and in which order. */
 import { type Anomaly, anomalyOf, titleOf } from './explain.ts';
-import { type Proof, LEVEL_RULED_OUT } from './judge.ts';
+import { type Proof, WEAKEST_LEVEL_BY_ANOMALY } from './judge.ts';
 import { implies, type Level, type RequestedLevel, weakestLevels } from './levels.ts';
 import type { ReadAnomaly } from './read-anomaly.ts';
 import { ProofLabels, type ProofEvidence } from './proofs/labels.ts';
@@ -72,9 +72,9 @@ export function anomaliesOf(
   };
   const candidates = [
     ...[...kinds.values()]
-      .filter(([misread]) => violates(LEVEL_RULED_OUT[misread!.name]))
+      .filter(([misread]) => violates(WEAKEST_LEVEL_BY_ANOMALY[misread!.name]))
       .map((alike) => ({
-        level: LEVEL_RULED_OUT[alike[0]!.name],
+        level: WEAKEST_LEVEL_BY_ANOMALY[alike[0]!.name],
         ...anomalyOf(evidence, firstReadProof(alike)),
       })),
     ...further.map(described),

@@ -1,5 +1,5 @@
 /** Builds the edges of the dependency graph from append order, anti-dependencies, sessions and real time. */
-import { GATE_EDGE, Graph, READ_WRITE, SESSION_EDGE, TIME_EDGE, WRITE_WRITE } from './graph.ts';
+import { AUXILIARY_EDGE, Graph, READ_WRITE, SESSION_EDGE, TIME_EDGE, WRITE_WRITE } from './graph.ts';
 import type { ReadAnomaly } from './read-anomaly.ts';
 import { OK, type Recording } from './recording.ts';
 
@@ -63,7 +63,7 @@ export function addAntiDependencies(
     }
     if (unread.length === 0) continue;
     let join = gates.get(key);
-    if (join === undefined) gates.set(key, (join = createGates(unread, graph)));
+    if (join === undefined) gates.set(key, (join = createAuxiliaryNodes(unread, graph)));
     if (!join(reader)) continue;
     const other = updaters.get(key);
     updaters.set(key, reader);
@@ -72,16 +72,16 @@ export function addAntiDependencies(
 }
 
 /** Creates the gates. The returned function connects a reader and returns whether it is one of the appenders. */
-function createGates(appenders: readonly number[], graph: Graph): (reader: number) => boolean {
+function createAuxiliaryNodes(appenders: readonly number[], graph: Graph): (reader: number) => boolean {
   const count = appenders.length;
   const before = graph.nodes; // gate i has a path to the appenders 0 to i
   const after = before + count; // gate i has a path to the appenders from i on
   graph.nodes += 2 * count;
   for (const [at, appender] of appenders.entries()) {
-    graph.add(before + at, appender, GATE_EDGE);
-    graph.add(after + at, appender, GATE_EDGE);
-    if (at > 0) graph.add(before + at, before + at - 1, GATE_EDGE);
-    if (at < count - 1) graph.add(after + at, after + at + 1, GATE_EDGE);
+    graph.add(before + at, appender, AUXILIARY_EDGE);
+    graph.add(after + at, appender, AUXILIARY_EDGE);
+    if (at > 0) graph.add(before + at, before + at - 1, AUXILIARY_EDGE);
+    if (at < count - 1) graph.add(after + at, after + at + 1, AUXILIARY_EDGE);
   }
   const places = new Map(appenders.map((appender, at) => [appender, at]));
   return (reader) => {

@@ -2,37 +2,37 @@
  * The dependency graph of transactions, stored in arrays. Auxiliary nodes compress many-to-many edges: *gates* precede
  * unread appends, and *moments* link transactions that are ordered in real time.
  */
-import { Integers } from './integers.ts';
+import { Int32List } from './integers.ts';
 
 /** Edge kinds, one bit each. */
 export const WRITE_WRITE = 1; // the target appended next to the list
 export const WRITE_READ = 2; // the target read the source's append
 export const READ_WRITE = 4; // the source read the list without the target's append
-export const GATE_EDGE = 8; // continues a READ_WRITE edge through gate nodes
+export const AUXILIARY_EDGE = 8; // continues a READ_WRITE edge through gate nodes
 export const SESSION_EDGE = 16; // the target is a later transaction of the same client
 export const TIME_EDGE = 32; // the source completed before the target began
 
 export class Graph {
   nodes: number;
-  readonly #sources: Integers;
-  readonly #edgeTargets: Integers;
-  readonly #kinds: Integers;
+  readonly #sources: Int32List;
+  readonly #edgeTargets: Int32List;
+  readonly #kinds: Int32List;
   /** By edge: the element that causes the dependency, or -1. */
-  readonly #elements: Integers;
+  readonly #elements: Int32List;
   #firstEdgeOffsets: Int32Array | undefined;
   /** By adjacency position ("place"): the edge's number. Computed on demand. */
-  #edgeByPlace: Int32Array | undefined;
+  #edgeByAdjacencyIndex: Int32Array | undefined;
   /** By adjacency position: the edge's target and kind. */
   #targets = new Int32Array(0);
-  #kindsByPlace = new Uint8Array(0);
+  #kindsByAdjacencyIndex = new Uint8Array(0);
 
   /** `edges` is the expected number of edges. */
   constructor(nodes: number, edges?: number) {
     this.nodes = nodes;
-    this.#sources = new Integers(edges);
-    this.#edgeTargets = new Integers(edges);
-    this.#kinds = new Integers(edges);
-    this.#elements = new Integers(edges);
+    this.#sources = new Int32List(edges);
+    this.#edgeTargets = new Int32List(edges);
+    this.#kinds = new Int32List(edges);
+    this.#elements = new Int32List(edges);
   }
 
   get edges(): number {
@@ -69,13 +69,13 @@ export class Graph {
     for (let edge = 0; edge < edges; edge++) first[this.#sources.at(edge) + 1]!++;
     for (let node = 0; node < this.nodes; node++) first[node + 1]! += first[node]!;
     const next = first.slice();
-    this.#edgeByPlace = undefined;
+    this.#edgeByAdjacencyIndex = undefined;
     this.#targets = new Int32Array(edges);
-    this.#kindsByPlace = new Uint8Array(edges);
+    this.#kindsByAdjacencyIndex = new Uint8Array(edges);
     for (let edge = 0; edge < edges; edge++) {
       const place = next[this.#sources.at(edge)]!++;
       this.#targets[place] = this.#edgeTargets.at(edge);
-      this.#kindsByPlace[place] = this.#kinds.at(edge);
+      this.#kindsByAdjacencyIndex[place] = this.#kinds.at(edge);
     }
     this.#firstEdgeOffsets = first;
     return first;
@@ -83,8 +83,8 @@ export class Graph {
 
   /** Returns the insertion index of the edge at `place`. */
   edge(place: number): number {
-    this.#edgeByPlace ??= this.#edgesBySource();
-    return this.#edgeByPlace[place]!;
+    this.#edgeByAdjacencyIndex ??= this.#edgesBySource();
+    return this.#edgeByAdjacencyIndex[place]!;
   }
 
   #edgesBySource(): Int32Array {
@@ -99,7 +99,7 @@ export class Graph {
   }
 
   kind(place: number): number {
-    return this.#kindsByPlace[place]!;
+    return this.#kindsByAdjacencyIndex[place]!;
   }
 
   element(place: number): number {
@@ -140,7 +140,7 @@ export function followEdge(
   if ((kind & kinds) === 0) return -1;
   if (separatesAntiDependencies !== true) return graph.to(place);
   if (kind === READ_WRITE) return state & 1 ? -1 : 2 * graph.to(place) + 1;
-  return 2 * graph.to(place) + (kind === GATE_EDGE ? 1 : 0);
+  return 2 * graph.to(place) + (kind === AUXILIARY_EDGE ? 1 : 0);
 }
 
 export interface StronglyConnected {

@@ -1,5 +1,5 @@
 /** A growable list of 32-bit integers. */
-export class Integers {
+export class Int32List {
   length = 0;
   #values: Int32Array;
 

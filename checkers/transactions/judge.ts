@@ -17,7 +17,7 @@ import type { ReadAnomaly } from './read-anomaly.ts';
 import {
   stronglyConnectedComponents,
   type StronglyConnected,
-  GATE_EDGE,
+  AUXILIARY_EDGE,
   READ_WRITE,
   type PathRule,
   SESSION_EDGE,
@@ -91,10 +91,10 @@ export interface JudgedTransactions {
 }
 
 const DEPENDENCY_EDGES = WRITE_WRITE | WRITE_READ;
-const ALL_EDGES = DEPENDENCY_EDGES | READ_WRITE | GATE_EDGE;
+const ALL_EDGES = DEPENDENCY_EDGES | READ_WRITE | AUXILIARY_EDGE;
 
 /** The weakest level that each kind of misread rules out. */
-export const LEVEL_RULED_OUT: { readonly [name in ReadAnomaly['name']]: Level } = {
+export const WEAKEST_LEVEL_BY_ANOMALY: { readonly [name in ReadAnomaly['name']]: Level } = {
   'garbage read': 'read-uncommitted',
   'initial value lost': 'read-uncommitted',
   'duplicate element': 'read-uncommitted',
@@ -171,7 +171,7 @@ function judge(recording: Recording, dependencies: Dependencies, likely: Level):
       : undefined;
   // Weakest level first, so that each level gets the proof of the most severe anomaly.
   for (const level of LEVELS) {
-    const misread = misreads.find(({ name }) => LEVEL_RULED_OUT[name] === level);
+    const misread = misreads.find(({ name }) => WEAKEST_LEVEL_BY_ANOMALY[name] === level);
     if (misread !== undefined)
       breaks(level, { kind: 'misread', misread, more: countSimilarMisreads(misread, misreads) });
     const rule = CYCLE_RULES[level];

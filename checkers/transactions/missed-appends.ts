@@ -5,7 +5,7 @@
  */
 import type { Dependencies } from './dependencies.ts';
 import type { ExternalRead } from './edges.ts';
-import { stronglyConnectedComponents, GATE_EDGE, type Graph, READ_WRITE, WRITE_WRITE } from './graph.ts';
+import { stronglyConnectedComponents, AUXILIARY_EDGE, type Graph, READ_WRITE, WRITE_WRITE } from './graph.ts';
 import type { Recording } from './recording.ts';
 
 export interface MissedAppend {
@@ -28,7 +28,7 @@ export function findMissedAppend(
   const { graph, externalReads } = dependencies;
   // A missed append is a READ_WRITE edge that closes a cycle, so only cyclic components matter.
   const { componentByState, cyclic } = stronglyConnectedComponents(graph, {
-    kinds: kinds | WRITE_WRITE | READ_WRITE | GATE_EDGE,
+    kinds: kinds | WRITE_WRITE | READ_WRITE | AUXILIARY_EDGE,
   });
   if (cyclic.length === 0) return undefined;
   const order = stronglyConnectedComponents(graph, { kinds }).componentByState;

@@ -8,7 +8,7 @@ import { formatValue } from '../../history/notation.ts';
 import type { Json } from '../../history/op.ts';
 import { identityKey } from '../identity.ts';
 import { initialValueOf } from './initial-values.ts';
-import { Integers } from './integers.ts';
+import { Int32List } from './integers.ts';
 import { functionOf, keyOf, type RawStep, stepsOf, MalformedTransactionError } from './steps.ts';
 
 export const OK = 0;
@@ -34,25 +34,25 @@ interface KeyRecord {
 export class Recording {
   readonly keys: KeyRecord[] = [];
   /** By transaction: the process, the first and last op (-1 if it has not completed), the outcome, the first step. */
-  readonly processes = new Integers();
-  readonly begins = new Integers();
-  readonly ends = new Integers();
-  readonly outcomes = new Integers();
-  readonly firstSteps = new Integers();
+  readonly processes = new Int32List();
+  readonly begins = new Int32List();
+  readonly ends = new Int32List();
+  readonly outcomes = new Int32List();
+  readonly firstSteps = new Int32List();
   /** Committed transactions, in the order of completion. */
-  readonly finished = new Integers();
+  readonly finished = new Int32List();
   /** By step: its key, and a code that is the written element's number, or `-1 - n` for read number n. */
-  readonly stepKeys = new Integers();
-  readonly stepValues = new Integers();
+  readonly stepKeys = new Int32List();
+  readonly stepValues = new Int32List();
   /**
    * By read. For a list: the length of the prefix that was read, or `-1 - n` if the result is entry n of `irregularLists`. For a
    * register: 0 for null, or 1 + the element.
    */
-  readonly reads = new Integers();
+  readonly reads = new Int32List();
   readonly irregularLists: (readonly number[])[] = [];
   /** By element: its key, its writer (-1 if none), and its value. */
-  readonly elementKeys = new Integers();
-  readonly writers = new Integers();
+  readonly elementKeys = new Int32List();
+  readonly writers = new Int32List();
   readonly values: Json[] = [];
   /**
    * For each value that was written more than once: maps the first write to all writes. Reads refer to the first write.
@@ -64,7 +64,7 @@ export class Recording {
   readonly #firstWriteOfRepeat = new Map<number, number>();
   readonly #initial: Json;
   /** By transaction: the first step of its invocation. */
-  readonly #invocationSteps = new Integers();
+  readonly #invocationSteps = new Int32List();
   readonly #keysByName = new Map<string, number>();
   /** By key number: the key's JSON value, as written in the first step that used the key. */
   readonly #writtenKeys: Json[] = [];
@@ -130,12 +130,12 @@ export class Recording {
     let at = first;
     for (const step of steps) {
       const key = this.stepKeys.at(at);
-      if (key < 0 || !this.#matchesInvocation(op, step, at)) this.#refuse(transaction, op);
+      if (key < 0 || !this.#matchesInvocation(op, step, at)) this.#throwStepMismatch(transaction, op);
       if (this.stepValues.at(at) < 0)
         this.stepValues.set(at, -1 - this.#read(transaction, key, step[2] ?? null, op));
       at++;
     }
-    if (this.stepKeys.at(at) >= 0) this.#refuse(transaction, op);
+    if (this.stepKeys.at(at) >= 0) this.#throwStepMismatch(transaction, op);
     this.firstSteps.set(transaction, first);
     this.ends.set(transaction, op);
     this.outcomes.set(transaction, OK);
@@ -188,7 +188,7 @@ export class Recording {
     return value === asked || identityKey(value) === identityKey(asked);
   }
 
-  #refuse(transaction: number, op: number): never {
+  #throwStepMismatch(transaction: number, op: number): never {
     throw new MalformedTransactionError(
       `op ${op}: its steps differ from those of op ${this.begins.at(transaction)}, which it completes`,
     );
@@ -330,7 +330,9 @@ export class Recording {
 
 /** Whether the value is small enough to index the array. */
 function fitsDenseArray(value: Json, { length }: readonly unknown[]): value is number {
-  return Number.isInteger(value) && (value as number) >= 0 && (value as number) < length + MAX_GAP;
+  return (
+    Number.isInteger(value) && (value as number) >= 0 && (value as number) < length + MAX_DENSE_ARRAY_GAP
+  );
 }
-const MAX_GAP = 64;
+const MAX_DENSE_ARRAY_GAP = 64;
 const NO_PREFIX: readonly Json[] = [];

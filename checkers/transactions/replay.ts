@@ -13,7 +13,7 @@ import { FAILED, OK, type Recording, UNKNOWN } from './recording.ts';
 const NO_CONDITION = 0;
 const READ = 1;
 const APPEND = 2;
-const APPEND_TO_READ = 3;
+const APPEND_AFTER_READ = 3;
 
 /**
  * Returns `strict-serializable` if a serial order respects real time, or `serializable` for any serial order. Returns
@@ -35,7 +35,7 @@ class Replay {
    * A list has one *state* per length, up to that of its longest read. The states of all lists share one numbering. By
    * element: the state to which it was appended, or -1 if no read returned it.
    */
-  readonly #appendedTo: Int32Array;
+  readonly #priorStateByElement: Int32Array;
   /** By list: its first state and its current state. */
   readonly #initialStates: Int32Array;
   readonly #currentStates: Int32Array;
@@ -44,14 +44,14 @@ class Replay {
   readonly #firstWaiterByState: Int32Array;
   /** By step: its requirement and the state that it refers to. */
   readonly #stepRequirements: Uint8Array;
-  readonly #states: Int32Array;
+  readonly #stateByStep: Int32Array;
   /** By transaction: its current step, how many completions precede it, and the next transaction in its wait list. */
   readonly #steps: Int32Array;
   readonly #requiredStates: Int32Array;
   readonly #nextWaiter: Int32Array;
   readonly #isDone: Uint8Array;
   /** By n: the head of the list of transactions that wait for the first n completed transactions to run. */
-  readonly #waitingForTime: Int32Array;
+  readonly #realTimeWaiters: Int32Array;
   #endedCount = 0;
   #remainingCount = 0;
   readonly #readyStack: Int32Array;
@@ -60,7 +60,7 @@ class Replay {
   constructor(recording: Recording) {
     this.#recording = recording;
     const { keys, values, length, stepKeys, finished } = recording;
-    this.#appendedTo = new Int32Array(values.length).fill(-1);
+    this.#priorStateByElement = new Int32Array(values.length).fill(-1);
     this.#initialStates = new Int32Array(keys.length);
     let states = 0;
     let isRead = true;
@@ -69,9 +69,13 @@ class Replay {
       this.#initialStates[key] = states;
       for (const element of longestElements) {
         const writer = recording.writers.at(element);
-        if (writer < 0 || recording.outcomes.at(writer) === FAILED || this.#appendedTo[element]! >= 0)
+        if (
+          writer < 0 ||
+          recording.outcomes.at(writer) === FAILED ||
+          this.#priorStateByElement[element]! >= 0
+        )
           isRead = false;
-        this.#appendedTo[element] = states++;
+        this.#priorStateByElement[element] = states++;
       }
       states++;
     }
@@ -80,17 +84,17 @@ class Replay {
     this.#readers = new Int32Array(states);
     this.#firstWaiterByState = new Int32Array(states).fill(-1);
     this.#stepRequirements = new Uint8Array(stepKeys.length);
-    this.#states = new Int32Array(stepKeys.length);
+    this.#stateByStep = new Int32Array(stepKeys.length);
     this.#steps = new Int32Array(length);
     this.#requiredStates = new Int32Array(length);
     this.#nextWaiter = new Int32Array(length);
     this.#isDone = new Uint8Array(length);
     this.#readyStack = new Int32Array(length);
-    this.#waitingForTime = new Int32Array(finished.length + 1).fill(-1);
-    this.#orderInTime();
+    this.#realTimeWaiters = new Int32Array(finished.length + 1).fill(-1);
+    this.#computeRealTimeOrder();
   }
 
-  #orderInTime(): void {
+  #computeRealTimeOrder(): void {
     const { begins, ends, finished, length } = this.#recording;
     let ended = 0;
     // Transactions are numbered in the order in which they began.
@@ -127,8 +131,8 @@ class Replay {
   /** Continues the replay without real-time constraints. */
   runWithoutTime(): boolean {
     this.#endedCount = Infinity;
-    for (let at = 0; at < this.#waitingForTime.length; at++) {
-      this.#wakeWaiters(this.#waitingForTime, at);
+    for (let at = 0; at < this.#realTimeWaiters.length; at++) {
+      this.#wakeWaiters(this.#realTimeWaiters, at);
       if (!this.#runReady()) return false;
     }
     return true;
@@ -160,19 +164,19 @@ class Replay {
         // Give up: this read would have to return an append of its own transaction, but no read returned that append.
         if (appended[key] === -2 - one) return false;
         const state = this.#initialStates[key]! + reads.at(-1 - value);
-        this.#states[step] = state;
+        this.#stateByStep[step] = state;
         if (!isFirst || read[key] === one) continue;
         read[key] = one;
         this.#stepRequirements[step] = READ;
         this.#readers[state]!++;
         continue;
       }
-      const state = this.#appendedTo[value]!;
+      const state = this.#priorStateByElement[value]!;
       // Unread appends follow all appends that were read.
-      this.#states[step] =
+      this.#stateByStep[step] =
         state < 0 ? -1 - (this.#initialStates[key]! + keys[key]!.longestElements.length) : state;
       if (isFirst && appended[key] !== -2 - one)
-        this.#stepRequirements[step] = read[key] === one ? APPEND_TO_READ : APPEND;
+        this.#stepRequirements[step] = read[key] === one ? APPEND_AFTER_READ : APPEND;
       appended[key] = state < 0 ? -2 - one : one;
     }
   }
@@ -187,12 +191,12 @@ class Replay {
     while (this.#readyCount > 0) {
       const one = this.#readyStack[--this.#readyCount]!;
       if (this.#requiredStates[one]! > this.#endedCount) {
-        this.#nextWaiter[one] = this.#waitingForTime[this.#requiredStates[one]!]!;
-        this.#waitingForTime[this.#requiredStates[one]!] = one;
+        this.#nextWaiter[one] = this.#realTimeWaiters[this.#requiredStates[one]!]!;
+        this.#realTimeWaiters[this.#requiredStates[one]!] = one;
         continue;
       }
       const state = this.#awaitedState(one);
-      if (state === TOO_LATE) return false;
+      if (state === STATE_ALREADY_PASSED) return false;
       if (state >= 0) {
         this.#nextWaiter[one] = this.#firstWaiterByState[state]!;
         this.#firstWaiterByState[state] = one;
@@ -201,7 +205,7 @@ class Replay {
     return true;
   }
 
-  /** Returns the state that the transaction waits for, -1 if the transaction can run, or `TOO_LATE`. */
+  /** Returns the state that the transaction waits for, -1 if the transaction can run, or `STATE_ALREADY_PASSED`. */
   #awaitedState(one: number): number {
     const { stepKeys } = this.#recording;
     for (let step = this.#steps[one]!; ; step++) {
@@ -209,9 +213,9 @@ class Replay {
       if (key < 0) return -1;
       const asks = this.#stepRequirements[step]!;
       if (asks === NO_CONDITION) continue;
-      const state = this.#states[step]! < 0 ? -1 - this.#states[step]! : this.#states[step]!;
-      if (this.#currentStates[key]! > state) return TOO_LATE;
-      const others = asks === READ ? 0 : this.#readers[state]! - (asks === APPEND_TO_READ ? 1 : 0);
+      const state = this.#stateByStep[step]! < 0 ? -1 - this.#stateByStep[step]! : this.#stateByStep[step]!;
+      if (this.#currentStates[key]! > state) return STATE_ALREADY_PASSED;
+      const others = asks === READ ? 0 : this.#readers[state]! - (asks === APPEND_AFTER_READ ? 1 : 0);
       if (this.#currentStates[key] === state && others === 0) continue;
       // Resume here next time: the earlier steps stay satisfied until the transaction runs.
       this.#steps[one] = step;
@@ -224,8 +228,8 @@ class Replay {
     for (let step = firsts.at(one); ; step++) {
       const key = stepKeys.at(step);
       if (key < 0) break;
-      const isUnread = this.#states[step]! < 0;
-      const state = isUnread ? -1 - this.#states[step]! : this.#states[step]!;
+      const isUnread = this.#stateByStep[step]! < 0;
+      const state = isUnread ? -1 - this.#stateByStep[step]! : this.#stateByStep[step]!;
       if (this.#currentStates[key] !== state) return false;
       if (isUnread) {
         if (this.#readers[state]! > 0) return false;
@@ -240,7 +244,7 @@ class Replay {
     this.#isDone[one] = 1;
     this.#remainingCount--;
     while (this.#endedCount < finished.length && this.#isDone[finished.at(this.#endedCount)] === 1) {
-      this.#wakeWaiters(this.#waitingForTime, ++this.#endedCount);
+      this.#wakeWaiters(this.#realTimeWaiters, ++this.#endedCount);
     }
     return true;
   }
@@ -252,4 +256,4 @@ class Replay {
   }
 }
 
-const TOO_LATE = -2;
+const STATE_ALREADY_PASSED = -2;

@@ -25,7 +25,7 @@ export function functionOf(op: number, step: RawStep): 'read' | 'append' | 'writ
       `op ${op}: expected a step [function, key, value], but found ${JSON.stringify(step)}`,
     );
   }
-  const name = wordOf(step[0]!);
+  const name = tokenText(step[0]!);
   switch (name) {
     case 'r':
     case 'read':
@@ -47,10 +47,10 @@ export function functionOf(op: number, step: RawStep): 'read' | 'append' | 'writ
 }
 
 export function keyOf(step: RawStep): string {
-  return wordOf(step[1]!);
+  return tokenText(step[1]!);
 }
 
-function wordOf(value: Json): string {
+function tokenText(value: Json): string {
   if (typeof value === 'string') return value;
   if (typeof value === 'number') return String(value);
   if (typeof value === 'object' && value !== null && '#keyword' in value) return String(value['#keyword']);

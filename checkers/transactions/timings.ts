@@ -1,6 +1,6 @@
 /** When each transaction ran and which node answered it. Only proofs need this; no verdict depends on it. */
 import type { Op } from '../../history/op.ts';
-import { Integers } from './integers.ts';
+import { Int32List } from './integers.ts';
 
 export type Timing = {
   /** Null if the history does not name the node. */
@@ -12,7 +12,7 @@ export type Timing = {
 
 export class Timings {
   /** Op indices of the invocations, ascending. */
-  readonly #invocationIndices = new Integers();
+  readonly #invocationIndices = new Int32List();
   readonly #invocationTimes: number[] = [];
   /** NaN until the transaction completes. */
   readonly #completionTimes: number[] = [];

@@ -81,7 +81,12 @@ class Audit implements Checker {
       return this.#unknownResult(error!.message);
     if (result.verdict === 'unknown') return result;
     const subject = `step() of your model "${this.#model.source.name}"`;
-    const { mutated, hasRejected, hasForged, substitute } = probeModel(this.#model, this.#samples);
+    const {
+      mutationExample: mutated,
+      hasRejected,
+      hasForged,
+      substitute,
+    } = probeModel(this.#model, this.#samples);
     if (mutated !== undefined)
       return this.#unknownResult(`${subject} modified its state for ${mutated}; return a new state instead`);
     if (result.verdict === 'invalid') return result;
@@ -118,7 +123,7 @@ class Audit implements Checker {
 
 interface AuditFindings {
   /** An operation for which `step` modified its state. */
-  mutated?: string;
+  mutationExample?: string;
   hasRejected: boolean;
   hasForged: boolean;
   /** A return value that looks like a rejection but is not `ILLEGAL`, with the operation that caused it. */
@@ -135,7 +140,7 @@ function probeModel(model: UserModel, samples: readonly SampledOperation[]): Aud
     } catch {
       return state; // The model may not expect a forged result or this order of operations.
     }
-    if (serializeState(state) !== before) findings.mutated ??= describeOperation(input, output);
+    if (serializeState(state) !== before) findings.mutationExample ??= describeOperation(input, output);
     if (next instanceof Promise) next.catch(() => {});
     if (next !== ILLEGAL) return next;
     findings.hasRejected = true;
@@ -155,7 +160,7 @@ function probeModel(model: UserModel, samples: readonly SampledOperation[]): Aud
     const again = attempt(next, input, output);
     if (typeof again === 'symbol' || again instanceof Promise)
       findings.substitute ??= `${describeState(again)} for ${describeOperation(input, output)}`;
-    if (findings.mutated !== undefined) break;
+    if (findings.mutationExample !== undefined) break;
     state = next;
   }
   model.takeError();

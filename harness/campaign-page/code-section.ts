@@ -22,7 +22,7 @@ import type { StoredCampaign } from './stored-campaign.ts';
 
 const MAX_ROWS = 12;
 const MAX_PACKAGES = 300;
-const MAX_NAME = 80;
+const MAX_NAME_LENGTH = 80;
 
 /** The blocks of different shards overlap, so a merged campaign shows the shard that reached the most. */
 export function codeGrowthChart({ traits, code }: ExplorationReport): GrowthChart | undefined {
@@ -89,7 +89,7 @@ function neverEnteredContent({
   const rest = names.length === 0 ? `${count(others)} without a name` : ` and ${count(others)} more`;
   return [
     joinContent(
-      names.map((name) => code(elideMiddle(name, MAX_NAME))),
+      names.map((name) => code(elideMiddle(name, MAX_NAME_LENGTH))),
       ', ',
     ),
     others > 0 && markup`<span class="soft">${rest}</span>`,

@@ -8,8 +8,8 @@ import { impliedTraits } from '../explore/traits/traits-of.ts';
 import { fisherExactTest } from '../findings/fisher.ts';
 
 /** Bounds on the probability that chance alone yields any significant trait, in one comparison and on a whole page. */
-const COMPARISON_RISK = 0.01;
-const PAGE_RISK = 0.05;
+const COMPARISON_SIGNIFICANCE_LEVEL = 0.01;
+const PAGE_SIGNIFICANCE_LEVEL = 0.05;
 
 export interface TraitDifference {
   readonly trait: string;
@@ -43,7 +43,10 @@ export function compare(failing: TraitSample, passing: TraitSample, comparisons 
     const most = Math.min(a + b, failing.seeds);
     return fisherExactTest(most, failing.seeds, a + b - most, passing.seeds);
   });
-  const threshold = thresholdFor(leastP, Math.min(COMPARISON_RISK, PAGE_RISK / comparisons));
+  const threshold = thresholdFor(
+    leastP,
+    Math.min(COMPARISON_SIGNIFICANCE_LEVEL, PAGE_SIGNIFICANCE_LEVEL / comparisons),
+  );
   const differences = varying.flatMap((trait): TraitDifference[] => {
     const [a, b] = countsOf(trait);
     if (a * passing.seeds <= b * failing.seeds) return [];

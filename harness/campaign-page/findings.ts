@@ -3,7 +3,7 @@ import { hasVerdict, type FailureGroup } from '../explore/failures.ts';
 import { isExpected } from '../findings/expectation.ts';
 import { signatureOf } from '../findings/finding.ts';
 import type { Status } from '../report/html/document.ts';
-import { readWhy, type Why, type WhyFactor } from '../store/why.ts';
+import { readWhy, type WhyReport, type WhyFactor } from '../store/why.ts';
 import { shrunkCaseOf, type ShrunkCase } from './shrunk-case.ts';
 import { currentPathOf, type StoredCampaign } from './stored-campaign.ts';
 import { readRun, type StoredRun } from './stored-run.ts';
@@ -18,7 +18,7 @@ export interface CampaignFinding {
   readonly example: StoredRun | undefined;
   readonly shrunk: ShrunkCase | undefined;
   /** The most conclusive result of `why` for the finding, and the run that it examined. */
-  readonly why: Why | undefined;
+  readonly why: WhyReport | undefined;
   readonly examinedRun: StoredRun | undefined;
 }
 

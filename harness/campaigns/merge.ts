@@ -11,7 +11,7 @@ export interface MergedCampaign {
    * For an incomplete campaign: how it differs from the campaign with the most shards, which it may have been meant to
    * join.
    */
-  readonly differs: string | undefined;
+  readonly differenceFromLargest: string | undefined;
 }
 
 export type MergeResult = { readonly campaigns: readonly MergedCampaign[] } | { readonly problem: string };
@@ -46,7 +46,7 @@ export function mergeShards(found: readonly FoundRecord[]): MergeResult {
       campaign,
       records,
       missing,
-      differs: isOther ? describeDifference(campaign, main!) : undefined,
+      differenceFromLargest: isOther ? describeDifference(campaign, main!) : undefined,
     });
   }
   return { campaigns };

@@ -17,7 +17,7 @@ export interface Failure {
   readonly exit: ExitCode;
 }
 
-const NO_SPACE = ['ENOSPC', 'EDQUOT'];
+const DISK_FULL_CODES = ['ENOSPC', 'EDQUOT'];
 const UNWRITABLE_CODES = [
   'EACCES',
   'EROFS',
@@ -29,10 +29,10 @@ const UNWRITABLE_CODES = [
   'EIO',
   'ESTALE',
 ];
-const NO_HANDLES = ['EMFILE', 'ENFILE'];
+const FILE_LIMIT_CODES = ['EMFILE', 'ENFILE'];
 /** A file descriptor limit below this is lower than any operating system's default. */
 const LOW_FILE_LIMIT = 256;
-const NO_PROCESS = ['EAGAIN', 'ENOMEM'];
+const SPAWN_FAILURE_CODES = ['EAGAIN', 'ENOMEM'];
 const MAX_STACK_FRAMES = 4;
 
 let currentRunFolder: string | undefined;
@@ -63,17 +63,20 @@ function explainError(error: unknown): string {
   const { code, syscall, path } = systemError(error) ?? {};
   const said = toSingleLine(error.message);
   if (code === undefined) return describeUnexpected(error);
-  if (NO_SPACE.includes(code)) {
+  if (DISK_FULL_CODES.includes(code)) {
     return `no space left for results: ${said}; free some space, or choose another place with --out`;
   }
   // Node reports a package as missing if it runs out of file descriptors while opening its package.json.
-  if (NO_HANDLES.includes(code) || (code === 'ERR_MODULE_NOT_FOUND' && fileLimit() < LOW_FILE_LIMIT)) {
+  if (FILE_LIMIT_CODES.includes(code) || (code === 'ERR_MODULE_NOT_FOUND' && fileLimit() < LOW_FILE_LIMIT)) {
     return `too many files are open: ${said}; allow more with "ulimit -n 4096" and try again`;
   }
   if (code === 'ERR_WORKER_OUT_OF_MEMORY') {
     return `out of memory: ${said}; raise the limit with NODE_OPTIONS=--max-old-space-size=${suggestedHeapMb()}, or use a smaller input`;
   }
-  if (code === 'ERR_WORKER_INIT_FAILED' || (syscall?.startsWith('spawn') && NO_PROCESS.includes(code))) {
+  if (
+    code === 'ERR_WORKER_INIT_FAILED' ||
+    (syscall?.startsWith('spawn') && SPAWN_FAILURE_CODES.includes(code))
+  ) {
     return `cannot start another process or thread: ${said}; stop other programs, or raise the limit with "ulimit -u"`;
   }
   if (code === 'ERR_MODULE_NOT_FOUND') {

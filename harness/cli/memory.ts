@@ -7,15 +7,15 @@ import { getHeapStatistics } from 'node:v8';
 
 const POLL_INTERVAL_MS = 250;
 /** The heap usage in bytes at which the debugger is attached. */
-const ATTACH_AT_BYTES = 128 * 2 ** 20;
+const DEBUGGER_ATTACH_HEAP_BYTES = 128 * 2 ** 20;
 /** With a small heap limit, attach at this fraction of the limit instead. */
-const ATTACH_AT_SHARE = 0.25;
+const DEBUGGER_ATTACH_HEAP_FRACTION = 0.25;
 
 /** Calls `listener` when the main thread runs out of memory. The listener must exit the process. */
 export function onMemoryExhausted(listener: (error: Error) => never): void {
   const look = setInterval(() => {
     const { used_heap_size: used, heap_size_limit: limit } = getHeapStatistics();
-    if (used < Math.min(ATTACH_AT_BYTES, limit * ATTACH_AT_SHARE)) return;
+    if (used < Math.min(DEBUGGER_ATTACH_HEAP_BYTES, limit * DEBUGGER_ATTACH_HEAP_FRACTION)) return;
     clearInterval(look);
     const inspector = process.getBuiltinModule('node:inspector');
     const session = new inspector.Session();

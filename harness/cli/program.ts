@@ -36,13 +36,13 @@ Exit codes: 0 the verdict is as expected, 1 a violation (or an expected one was 
 130 interrupted, 254 invalid arguments or plan, 255 internal error.`,
     );
 
-type LoadNames = () => Promise<InterpretationNames>;
+type InterpretationNamesLoader = () => Promise<InterpretationNames>;
 
 /**
  * The subcommands, in help order. Each `command.ts` declares only arguments and options and imports its
  * implementation lazily, which keeps `--help` and tab completion fast.
  */
-const COMMANDS: { readonly [name: string]: (names: LoadNames) => Promise<Command> } = {
+const COMMANDS: { readonly [name: string]: (names: InterpretationNamesLoader) => Promise<Command> } = {
   run: async () => (await import('./run/command.ts')).runCommand(),
   maelstrom: async () => (await import('./maelstrom/command.ts')).maelstromCommand(),
   'go-test': async () => (await import('./go-test/command.ts')).goTestCommand(),
@@ -70,13 +70,14 @@ const COMMANDS: { readonly [name: string]: (names: LoadNames) => Promise<Command
   complete: async () => (await import('./complete/command.ts')).completeCommand(commandsNamed),
 };
 
-const allNames: LoadNames = async () =>
+const loadInterpretationNames: InterpretationNamesLoader = async () =>
   (await import('./options/interpretation-names.ts')).interpretationNames;
-const noNames: LoadNames = () => Promise.resolve({ models: [], workloads: [], checkers: [], levels: [] });
+const emptyInterpretationNames: InterpretationNamesLoader = () =>
+  Promise.resolve({ models: [], workloads: [], checkers: [], levels: [] });
 
 /** Builds commands for help and completion only, without loading the choices of their options. */
 export async function commandStubs(names = Object.keys(COMMANDS)): Promise<readonly Command[]> {
-  return Promise.all(names.map((name) => COMMANDS[name]!(noNames)));
+  return Promise.all(names.map((name) => COMMANDS[name]!(emptyInterpretationNames)));
 }
 
 /** Returns the command named `word` (none if the name is unknown), or all commands if `word` is undefined. */
@@ -88,7 +89,7 @@ async function commandsNamed(word: string | undefined): Promise<readonly Command
 /** Returns the commands that must be registered to parse these arguments. */
 async function commandsFor([first = '', second = '']: readonly string[]): Promise<readonly Command[]> {
   const asked = first === 'help' ? second : first;
-  if (Object.hasOwn(COMMANDS, asked)) return [await COMMANDS[asked]!(allNames)];
+  if (Object.hasOwn(COMMANDS, asked)) return [await COMMANDS[asked]!(loadInterpretationNames)];
   return ['-V', '--version'].includes(asked) ? [] : commandStubs(); // help and suggestions list every command
 }
 

@@ -7,8 +7,8 @@ import { systemDisplayPath } from '../hosts/system.ts';
 import { prepareEnvFile } from './env-file.ts';
 
 const COMPOSE_COMMANDS = [['docker', 'compose'], ['docker-compose']];
-const TIMEOUT = 60_000;
-const MAX_OUTPUT = 64 * 2 ** 20;
+const TIMEOUT_MS = 60_000;
+const MAX_OUTPUT_BYTES = 64 * 2 ** 20;
 const WARNING_LINE = /level=warning|^WARN/;
 
 export interface ComposeConfig {
@@ -133,8 +133,8 @@ function repeatOption(option: string, values: readonly string[]): readonly strin
 function runProgram([program = '', ...args]: readonly string[], input = '') {
   const result = spawnSync(program, args, {
     encoding: 'utf8',
-    timeout: TIMEOUT,
-    maxBuffer: MAX_OUTPUT,
+    timeout: TIMEOUT_MS,
+    maxBuffer: MAX_OUTPUT_BYTES,
     input,
   });
   // The streams are null if the program could not be started.

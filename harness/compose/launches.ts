@@ -13,7 +13,7 @@ import { addressesOf, kindOf, type Project, type Service } from './project.ts';
 
 const DEFAULT_PATH = '/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin';
 /** Docker's default timeout of a health check, in ms. */
-const HEALTH_TIMEOUT = 30_000;
+const HEALTH_TIMEOUT_MS = 30_000;
 const MS_PER_UNIT: { readonly [unit: string]: number } = { h: 3_600_000, m: 60_000, s: 1000, ms: 1 };
 
 /** How the nodes of one kind, or a job, are started. */
@@ -168,7 +168,10 @@ function extraHostsOf({ extra_hosts: extra, links }: ServiceModel, kinds: NodesB
 /** `timeout` is in ms, or 0 for the default. */
 function healthCheckCommand([type, ...words]: readonly string[], timeout: number): Command | undefined {
   if (type !== 'CMD' && type !== 'CMD-SHELL') return undefined;
-  return { argv: type === 'CMD' ? words : ['/bin/sh', '-c', ...words], timeout: timeout || HEALTH_TIMEOUT };
+  return {
+    argv: type === 'CMD' ? words : ['/bin/sh', '-c', ...words],
+    timeout: timeout || HEALTH_TIMEOUT_MS,
+  };
 }
 
 /** Parses a duration as Go prints it, such as `1m30s`. */

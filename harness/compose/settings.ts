@@ -6,7 +6,7 @@ import { readTextFile } from '../text-file.ts';
 import type { Service } from './project.ts';
 
 /** A larger file is data, not configuration. */
-const MAX_FILE = 256 * 1024;
+const MAX_CONFIG_FILE_BYTES = 256 * 1024;
 export const SHELL_NAME = /^(ba|da|a|z)?sh$/;
 const CONFIG_FILE_NAME = /\.(conf|cnf|cfg|ini|ya?ml|toml|properties)$/;
 const SHELL_WORD = /(?:[^\s"'\\;&|<>()]|\\.|"(?:[^"\\]|\\.)*"|'[^']*')+/gs;
@@ -115,7 +115,7 @@ export function mountedText({ mounts, model }: Service, path: string): string | 
   const file = join(mount.source, target.slice(mount.target.length));
   return readOrUndefined(() => {
     const stat = statSync(file);
-    return stat.isFile() && stat.size <= MAX_FILE ? readTextFile(file) : undefined;
+    return stat.isFile() && stat.size <= MAX_CONFIG_FILE_BYTES ? readTextFile(file) : undefined;
   });
 }
 

@@ -12,7 +12,7 @@ import { keepTracers, lockstepAvailability } from '../hosts/lockstep/index.ts';
 import { trace } from '../hosts/lockstep/testing/trace.ts';
 import { CODE_FILES, saveCode, saveMergedCode } from './code-files.ts';
 import type { CodeReport } from './code-report.ts';
-import { COMMON_SEEDS, ReachedCode } from './reached-code.ts';
+import { MAX_SEEDS_PER_FUNCTION, ReachedCode } from './reached-code.ts';
 
 const canRun = (await lockstepAvailability()).available && isInstalled('cc');
 
@@ -26,7 +26,7 @@ async function runWithCoverage(
 
 async function reportOf(cwd: string, argv: readonly string[], folder = 'report'): Promise<CodeReport> {
   const reached = new ReachedCode();
-  reached.add(await runWithCoverage(cwd, argv, reached.nextOptions()));
+  reached.add(await runWithCoverage(cwd, argv, reached.nextCoverageOptions()));
   return saveCode(reached, () => join(cwd, folder))!;
 }
 
@@ -42,10 +42,10 @@ test("a campaign's code coverage stops recording a basic block after its first h
   const functions = [{ address: 10, time: 0, isOwn: true }];
   const run = [{ id: 'a', path: '/a', blocks: [30, 10, 20], times: [0, 0, 0], functions }];
   expect([reached.add(run), reached.add(run)]).toEqual([3, 0]);
-  expect(reached.nextOptions().skipped).toEqual({ a: [20, 30] });
-  for (let seed = 0; seed < COMMON_SEEDS; seed++) reached.add(run);
-  expect([reached.seedsOf('a', 10), reached.nextOptions().skipped]).toEqual([
-    COMMON_SEEDS,
+  expect(reached.nextCoverageOptions().skipped).toEqual({ a: [20, 30] });
+  for (let seed = 0; seed < MAX_SEEDS_PER_FUNCTION; seed++) reached.add(run);
+  expect([reached.seedsOf('a', 10), reached.nextCoverageOptions().skipped]).toEqual([
+    MAX_SEEDS_PER_FUNCTION,
     { a: [10, 20, 30] },
   ]);
 });
@@ -72,7 +72,7 @@ describe.runIf(canRun)('coverage', { tags: ['deep'] }, () => {
     const reached = new ReachedCode();
     const gains: (readonly [recorded: number, gained: number])[] = [];
     for (const argument of ['help', 'help', 'index']) {
-      const run = await runWithCoverage(cwd, ['./paths', argument], reached.nextOptions());
+      const run = await runWithCoverage(cwd, ['./paths', argument], reached.nextCoverageOptions());
       gains.push([run[0]!.blocks.length - run[0]!.functions.length, reached.add(run)]);
     }
     const [, repeated, [recorded, gained] = [0, 0]] = gains;

@@ -21,7 +21,7 @@ export interface CoveredBinary {
 }
 
 /** An inlined copy is recognized by one of the function's first lines, of which the optimizer may have removed some. */
-const FIRST_LINES = 3;
+const INLINE_MATCH_LINE_COUNT = 3;
 
 /** Returns undefined if the binary has no map. */
 export function coveredBinary({ path, map, blocks }: ReachedBinary): CoveredBinary | undefined {
@@ -65,5 +65,5 @@ function firstLinesOf({ lines = [] }: MappedFunction): number[] {
   for (const pairs of lines)
     for (let at = 0; at < pairs.length; at += 2)
       if (pairs[at] === file && pairs[at + 1]! >= first) own.add(pairs[at + 1]!);
-  return [...own].sort((one, other) => one - other).slice(0, FIRST_LINES);
+  return [...own].sort((one, other) => one - other).slice(0, INLINE_MATCH_LINE_COUNT);
 }

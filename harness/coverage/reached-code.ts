@@ -3,7 +3,7 @@ import { z } from 'zod';
 import type { CoverageOptions, RunCoverage } from '../hosts/lockstep/coverage/run-coverage.ts';
 
 /** A function is no longer recorded once this many seeds have entered it. Other blocks are recorded only once. */
-export const COMMON_SEEDS = 10;
+export const MAX_SEEDS_PER_FUNCTION = 10;
 
 export interface ReachedBinary {
   readonly path: string;
@@ -11,7 +11,7 @@ export interface ReachedBinary {
   map: string | undefined;
   /** The addresses of the blocks that have run. */
   readonly blocks: Set<number>;
-  /** How many seeds entered each function, up to `COMMON_SEEDS`, by the address of its first block. */
+  /** How many seeds entered each function, up to `MAX_SEEDS_PER_FUNCTION`, by the address of its first block. */
   readonly entries: Map<number, number>;
 }
 
@@ -36,21 +36,21 @@ export class ReachedCode {
       for (const address of covered.blocks) binary.blocks.add(address);
       gained += binary.blocks.size;
       for (const { address } of 'functions' in covered ? covered.functions : [])
-        binary.entries.set(address, Math.min(COMMON_SEEDS, this.seedsOf(id, address) + 1));
+        binary.entries.set(address, Math.min(MAX_SEEDS_PER_FUNCTION, this.seedsOf(id, address) + 1));
     }
     return gained;
   }
 
-  /** Returns how many seeds entered a function, up to `COMMON_SEEDS`. */
+  /** Returns how many seeds entered a function, up to `MAX_SEEDS_PER_FUNCTION`. */
   seedsOf(binary: string, address: number): number {
     return this.binaries.get(binary)?.entries.get(address) ?? 0;
   }
 
   /** Returns the options under which a further seed records only what may change this object. */
-  nextOptions(): CoverageOptions {
+  nextCoverageOptions(): CoverageOptions {
     const skipped = [...this.binaries].map(([id, { blocks, entries }]): [string, number[]] => {
       const settled = [...blocks].filter(
-        (address) => (entries.get(address) ?? COMMON_SEEDS) === COMMON_SEEDS,
+        (address) => (entries.get(address) ?? MAX_SEEDS_PER_FUNCTION) === MAX_SEEDS_PER_FUNCTION,
       );
       return [id, settled.sort((one, other) => one - other)];
     });

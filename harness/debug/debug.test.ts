@@ -6,7 +6,7 @@ import { describe, expect, test } from 'vitest';
 import { Binary } from '../hosts/lockstep/binaries/binary.ts';
 import { ElfFile } from '../hosts/lockstep/binaries/elf.ts';
 import { readHolds } from '../hosts/lockstep/holds/hold.ts';
-import { canDebug, canRun, printed, Project } from './testing/project.ts';
+import { canDebug, canRun, gdbPrintedValues, Project } from './testing/project.ts';
 
 const BUILD_LEDGER = 'cc -g -O0 -pthread -o ledger ledger.c';
 const BUILD_C_SERVER = 'cc -g -O0 -o server server.c';
@@ -51,7 +51,7 @@ describe.runIf(canDebug)('debug', { tags: ['deep'] }, () => {
         ...['watch total', 'reverse-continue', 'print total', 'delete', 'reverse-continue', 'continue'],
       ],
     );
-    expect(printed(result.all), result.all).toEqual(['11', '1', '13', '11', '10', '36']);
+    expect(gdbPrintedValues(result.all), result.all).toEqual(['11', '1', '13', '11', '10', '36']);
     expect(result.all).toMatch(/^#1 .* in clerk \(unit=0x1\) at .*ledger\.c:20$/m);
     expect(result.all).toMatch(/"ledger" \(thread 3, waiting in clock_nanosleep\)/);
     expect(result.all).toContain('Writing to memory is not allowed');
@@ -65,7 +65,7 @@ describe.runIf(canDebug)('debug', { tags: ['deep'] }, () => {
     const at = parseInt(/^(\w+) t book$/m.exec(symbols)![1]!, 16);
     const binary = ElfFile.read(
       join(project.folder, 'ledger'),
-      (file) => new Binary(file, project.temporary).id,
+      (file) => new Binary(file, project.tempFolder).id,
     )!;
     const holds = { policy: 'listed', held: [{ hold: { binary, at, from: 0, pass: 1, for: 5 } }] };
     writeFileSync(join(project.folder, 'holds.json'), JSON.stringify(holds));
@@ -85,7 +85,7 @@ describe.runIf(canDebug)('debug', { tags: ['deep'] }, () => {
         'info breakpoints',
       ],
     );
-    expect(printed(result.all), result.all).toEqual(['30', '3']);
+    expect(gdbPrintedValues(result.all), result.all).toEqual(['30', '3']);
     expect(result.all).toContain('already hit 8 times');
     expectRecordedHash(result, project.hashOf(seed));
   });
@@ -119,7 +119,7 @@ describe.runIf(canDebug)('debug', { tags: ['deep'] }, () => {
     ];
     const result = await project.debug([], commands);
     expect(result.all).toContain(`replaying to the start of op ${op} (read k1)`);
-    expect(printed(result.all), result.all).toEqual(['3', '4']);
+    expect(gdbPrintedValues(result.all), result.all).toEqual(['3', '4']);
     expect(result.all).toMatch(/Yes.*libc\.so\.6/);
     expectRecordedHash(result, project.hashOf(RUN_FOLDER));
 
@@ -152,7 +152,7 @@ describe.runIf(canDebug)('debug', { tags: ['deep'] }, () => {
         'continue',
       ];
       const result = await project.debug([RUN_FOLDER, '--node', 'n1', '--at', '10ms'], commands);
-      expect(printed(result.all), result.all).toEqual(['2', '1']);
+      expect(gdbPrintedValues(result.all), result.all).toEqual(['2', '1']);
       expect(result.all).toMatch(/^#1 .* in main\.serve /m);
       expectRecordedHash(result, project.hashOf(RUN_FOLDER));
     },
@@ -196,13 +196,13 @@ describe.runIf(canDebug)('debug', { tags: ['deep'] }, () => {
       ['break put', 'continue', 'shell touch stopped', 'python import signal; signal.pause()'],
     );
     await expect.poll(() => existsSync(join(project.folder, 'stopped'))).toBe(true);
-    const names = processesWith(project.temporary).map((pid) =>
+    const names = processesWith(project.tempFolder).map((pid) =>
       readFileSync(`/proc/${pid}/comm`, 'utf8').trim(),
     );
     expect(names).toEqual(expect.arrayContaining(['gdb', 'server']));
     session.kill('SIGKILL');
     await session;
-    await expect.poll(() => processesWith(project.temporary)).toEqual([]);
-    expect(readdirSync(project.temporary)).toEqual([]);
+    await expect.poll(() => processesWith(project.tempFolder)).toEqual([]);
+    expect(readdirSync(project.tempFolder)).toEqual([]);
   });
 });

@@ -4,7 +4,7 @@ import { createServer, type Socket } from 'node:net';
 import { createInterface } from 'node:readline';
 import type {
   DebugRequest,
-  DebugOrder,
+  DebugCommand,
   DebugQueries,
   DebugReport,
   Target,
@@ -54,7 +54,7 @@ export class Replay {
     this.#send({ target });
   }
 
-  sendOrder(order: DebugOrder): Promise<DebugReport> {
+  sendOrder(order: DebugCommand): Promise<DebugReport> {
     return this.#sendRequest({ order }) as Promise<DebugReport>;
   }
 

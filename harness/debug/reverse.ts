@@ -3,7 +3,7 @@
  * another stops there.
  */
 import {
-  END,
+  END_POSITION,
   MAX_HITS,
   type TrapHit,
   type Move,
@@ -34,7 +34,7 @@ interface KnownHits {
   readonly isComplete: boolean;
 }
 
-export class Reverse {
+export class ReverseExecutor {
   readonly #session: Session;
   #knownHits: KnownHits | undefined;
   #state: 'idle' | 'searching' | 'interrupted' = 'idle';
@@ -67,9 +67,9 @@ export class Reverse {
   toPreviousInstruction(tid: number): Promise<ReverseStop> {
     return this.#interruptibly(async () => {
       const { stop } = this.#session;
-      const isCurrent = tid === stop.tid && stop.position.step !== END.step;
+      const isCurrent = tid === stop.tid && stop.position.step !== END_POSITION.step;
       const position = isCurrent ? stop.position : { ...stop.position, moves: [] };
-      const result = await this.#goBefore(position, await this.#previousStretchOf(tid));
+      const result = await this.#goBefore(position, await this.#previousTimeSliceOf(tid));
       if (result.reason === 'too far' || this.#session.stop === stop) await this.#goTo(stop.position);
       return result;
     });
@@ -104,11 +104,11 @@ export class Reverse {
       });
     return this.#goBefore(
       base,
-      report.kind === 'missed' ? report.previous : await this.#previousStretchOf(report.tid),
+      report.kind === 'missed' ? report.previous : await this.#previousTimeSliceOf(report.tid),
     );
   }
 
-  async #previousStretchOf(tid: number): Promise<Stretch | undefined> {
+  async #previousTimeSliceOf(tid: number): Promise<Stretch | undefined> {
     return (await this.#session.replay.query('threads')).find((thread) => thread.tid === tid)?.previous;
   }
 

@@ -1,12 +1,12 @@
 /** A debugging session: one replay at a time. It goes back by starting another replay. */
 import { basename, join } from 'node:path';
 import {
-  END,
+  END_POSITION,
   type Moment,
-  type DebugOrder,
+  type DebugCommand,
   type SeenProgram,
   type DebugReport,
-  type ResumeOrder,
+  type ResumeCommand,
   type StopReport,
   type Target,
 } from '../hosts/lockstep/debug-protocol.ts';
@@ -19,7 +19,7 @@ import type { Recording } from './recording.ts';
 import { Replay, ReplayClosed } from './replay.ts';
 
 export const START_MOMENT: Moment = { step: 0 };
-export const AT_END: Moment = { step: END.step };
+export const END_MOMENT: Moment = { step: END_POSITION.step };
 
 export class Session {
   readonly recording: Recording;
@@ -65,7 +65,7 @@ export class Session {
   }
 
   /** Resolves with undefined if the run ends. */
-  async resume(order: ResumeOrder): Promise<StopReport | undefined> {
+  async resume(order: ResumeCommand): Promise<StopReport | undefined> {
     const report = await this.replay.sendOrder(order);
     if (report.kind !== 'ended') return this.applyReport(report);
     this.end = report.end;
@@ -73,7 +73,7 @@ export class Session {
   }
 
   /** Ends the current replay, and gives a new one its first order. */
-  async restart(order: DebugOrder): Promise<DebugReport> {
+  async restart(order: DebugCommand): Promise<DebugReport> {
     await this.#replay?.close();
     this.#replay = await Replay.start(this.recording, this.#target, join(this.folder, 'tracer'));
     if (!this.#isClosed) return this.#replay.sendOrder(order);

@@ -6,7 +6,7 @@ import { describe, expect, test, vi } from 'vitest';
 import { findExecutable } from '../hosts/executables.ts';
 import { unwindDumps } from '../hosts/lockstep/stacks/unwind.ts';
 import { trace } from '../hosts/lockstep/testing/trace.ts';
-import { canDebug, canRun, printed, Project } from './testing/project.ts';
+import { canDebug, canRun, gdbPrintedValues, Project } from './testing/project.ts';
 
 const BUILD_FAILURES = 'cc -g -O0 -pthread -o failures failures.c';
 
@@ -54,8 +54,8 @@ describe.runIf(canDebug)('stacks', { tags: ['deep'] }, () => {
       '-c',
       'cp failures /tmp/copy-of-failures && /tmp/copy-of-failures crash; exit 1',
     );
-    expect(printed(await runOnCoreFile(project, all, 'print value'))).toEqual(['42']);
-    expect(printed(await runOnCoreFile(project, all, 'print copied_secret'))[0]).toMatch(
+    expect(gdbPrintedValues(await runOnCoreFile(project, all, 'print value'))).toEqual(['42']);
+    expect(gdbPrintedValues(await runOnCoreFile(project, all, 'print copied_secret'))[0]).toMatch(
       /'\*' <repeats 21 times>/,
     );
     expect(
@@ -108,7 +108,7 @@ describe.runIf(canDebug)('stacks', { tags: ['deep'] }, () => {
       /^n1 \(server, process \d+\) received SIGSEGV.*\n {2}thread 1\n {4}put \(server\.c:18\)/m,
     );
     const { all } = await project.debug([], ['print count']);
-    expect(printed(all), all).toEqual(['5']);
+    expect(gdbPrintedValues(all), all).toEqual(['5']);
   });
 
   test('a stuck system is reported with the stacks at which its nodes wait', async () => {

@@ -2,10 +2,10 @@
 import { composeProgram } from '../compose/config.ts';
 import { findEngine } from '../hosts/containers/engine.ts';
 import { tryContainer } from '../hosts/containers/outer-container.ts';
-import { sandboxPlace } from '../hosts/containers/place.ts';
+import { resolveSandboxRuntime } from '../hosts/containers/place.ts';
 import type { Diagnostic } from './finding.ts';
 
-export async function containers(): Promise<readonly Diagnostic[]> {
+export async function diagnoseContainers(): Promise<readonly Diagnostic[]> {
   const engine = await findEngine();
   const name = 'engine';
   if ('why' in engine)
@@ -26,7 +26,7 @@ function diagnoseCompose(): Diagnostic {
 
 async function diagnoseSandbox(): Promise<Diagnostic> {
   const name = 'sandbox';
-  const place = await sandboxPlace({ hasImages: true });
+  const place = await resolveSandboxRuntime({ hasImages: true });
   if (place.kind === 'namespaces')
     return {
       name,

@@ -9,7 +9,7 @@ const MIN_NODE_VERSION = [20, 19] as const;
 const TYPE_STRIPPING_VERSION = [22, 18] as const;
 const GIB = 2 ** 30;
 /** The approximate memory that a run of five nodes needs. */
-const MIN_MEMORY = GIB;
+const MIN_MEMORY_BYTES = GIB;
 /** Open file limits below this are reported. Each node and each link uses a few file descriptors. */
 const MIN_OPEN_FILES = 1024;
 /** Clock sources that can be read without a system call. */
@@ -21,7 +21,7 @@ export async function machine(): Promise<readonly Diagnostic[]> {
     diagnoseProcessors(),
     diagnoseMemory(),
     diagnoseClock(),
-    await openFiles(),
+    await diagnoseOpenFileLimit(),
     diagnoseProc(),
   ];
 }
@@ -85,7 +85,7 @@ function diagnoseMemory(): Diagnostic {
   const limited = isLimited ? `, of which a cgroup allows ${formatGib(limit)}` : '';
   const found = `${formatGib(totalmem())}, ${formatGib(freemem())} free${limited}`;
   const usable = isLimited ? limit : totalmem();
-  if (usable >= MIN_MEMORY) return { name: 'memory', state: 'ok', found };
+  if (usable >= MIN_MEMORY_BYTES) return { name: 'memory', state: 'ok', found };
   return { name: 'memory', state: 'poor', found, hint: 'run few nodes, and explore with --jobs 1' };
 }
 
@@ -118,7 +118,7 @@ function diagnoseClock(): Diagnostic {
   return { name: 'clock', state: 'ok', found };
 }
 
-async function openFiles(): Promise<Diagnostic> {
+async function diagnoseOpenFileLimit(): Promise<Diagnostic> {
   const name = 'open files';
   const limit =
     readIfPresent('/proc/self/limits')?.match(/^Max open files\s+(\w+)/m)?.[1] ?? (await shellLimit());

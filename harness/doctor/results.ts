@@ -14,13 +14,13 @@ import type { Diagnostic } from './finding.ts';
 
 const SYNC_SAMPLES = 20;
 const TEST_BLOCK = Buffer.alloc(4096, 1);
-const SLOW_MS = 20;
+const SLOW_SYNC_MS = 20;
 const MIN_FREE_SPACE = 2 ** 30;
 /** Linux `statfs` type numbers of the in-memory file systems tmpfs and ramfs. */
 const MEMORY_FILE_SYSTEMS = [0x01021994, 0x858458f6];
 
 /** Checks the directory `out`, or its nearest existing ancestor if `out` does not exist yet. */
-export async function results(out: string): Promise<readonly Diagnostic[]> {
+export async function diagnoseResultsFolder(out: string): Promise<readonly Diagnostic[]> {
   const folder = nearestExistingFolder(resolve(out));
   const name = 'results';
   let scratch: string;
@@ -81,7 +81,7 @@ function checkSyncLatency(scratch: string): Diagnostic {
       hint: 'syncs do not reach a disk here; use --out with a directory on a real disk',
     };
   }
-  if (median <= SLOW_MS) return { name, state: 'ok', found };
+  if (median <= SLOW_SYNC_MS) return { name, state: 'ok', found };
   return {
     name,
     state: 'poor',

@@ -4,7 +4,7 @@ import type { Diagnostic } from './finding.ts';
 /** Minimum terminal size for the dashboard. */
 const MIN_TERMINAL_SIZE = { columns: 80, rows: 24 };
 
-export async function terminal(): Promise<readonly Diagnostic[]> {
+export async function diagnoseTerminal(): Promise<readonly Diagnostic[]> {
   const { stdout, env } = process;
   const name = 'terminal';
   if (!stdout.isTTY) return [{ name, state: 'note', found: 'none; output is plain text' }, diagnoseUnicode()];

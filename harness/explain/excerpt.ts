@@ -18,7 +18,7 @@ const NEARBY_OPERATIONS = 20_000;
 /** Earlier operations kept of each kind: possible writers, and operations of unknown outcome. */
 const EARLIER_OPERATIONS = 10_000;
 /** A node's status is kept if it was recorded at most this long before the violation; nanoseconds. */
-const STATUS_AGE = 2e9;
+const MAX_STATUS_AGE_NS = 2e9;
 
 export class Excerpt {
   readonly #key: string;
@@ -59,7 +59,7 @@ export class Excerpt {
 
   push(op: Op): void {
     if (!isClientOp(op)) {
-      if (op.f !== 'node.status' || Math.abs(op.time - this.#violationTime) <= STATUS_AGE)
+      if (op.f !== 'node.status' || Math.abs(op.time - this.#violationTime) <= MAX_STATUS_AGE_NS)
         this.#otherOps.push(op);
     } else if (op.type !== 'invoke') {
       const kept = this.#openOperations.get(op.process);

@@ -15,7 +15,7 @@ import { observedOperationOf, type ObservedOperation } from './operation.ts';
 import { CheckExplainer } from './checks/index.ts';
 import { Excerpt } from './excerpt.ts';
 import { explainFailedRestart } from './failed-restart.ts';
-import { LostExplainer } from './lost/index.ts';
+import { LostElementExplainer } from './lost/index.ts';
 import { LostUpdates } from './lost/updates.ts';
 import { familyOf, formatNodeAndTime } from './families.ts';
 import { periodOf, powerLossSentences, WHOLE_RUN, type ProofPeriod } from './power-losses.ts';
@@ -164,12 +164,12 @@ async function explainViolation(
   const invalid = checks.filter(({ verdict }) => verdict === 'invalid');
   const check = invalid.find(({ checker }) => checker === 'durability') ?? invalid[0];
   if (check === undefined) return undefined;
-  const explainer = Explainer.forChecks(checks, options) ?? LostExplainer.forChecks(checks);
+  const explainer = Explainer.forChecks(checks, options) ?? LostElementExplainer.forChecks(checks);
   if (explainer === undefined) return explainCheck(file, check, reading);
   const excerpt = Excerpt.forChecks(checks);
   await readTranslatedOps(file, (op) => (excerpt ?? explainer).push(op), reading);
   for (const op of excerpt?.ops() ?? []) explainer.push(op);
-  if (explainer instanceof LostExplainer) return explainer.finish(file);
+  if (explainer instanceof LostElementExplainer) return explainer.finish(file);
   return { ...explainer.finish(), period: explainer.period };
 }
 

@@ -5,7 +5,7 @@ import type { ObservedOperation } from './operation.ts';
 import type { ValueObservation } from './versions.ts';
 
 /** For this long after an acknowledgement, in nanoseconds, another node that lacks the write may only be behind. */
-const REPLICATION_LAG = 1e9;
+const REPLICATION_LAG_NS = 1e9;
 
 export interface MissedWrite {
   readonly write: ObservedOperation;
@@ -33,7 +33,7 @@ export function lostWriteSentence(
   const mayLag = ({ node, invoked }: ObservedOperation): boolean =>
     crash === undefined &&
     node !== write.node &&
-    invoked - (write.completed ?? write.invoked) < REPLICATION_LAG;
+    invoked - (write.completed ?? write.invoked) < REPLICATION_LAG_NS;
   if (
     after.some(
       ({ operation, observedValue }) =>

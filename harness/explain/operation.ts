@@ -1,5 +1,5 @@
 /** An operation on the violated object, with its invocation and completion combined. */
-import { MISMATCH, type Json, type ProcessId } from '../../history/op.ts';
+import { CAS_MISMATCH_ERROR, type Json, type ProcessId } from '../../history/op.ts';
 import type { KeyOperation } from './violation-context.ts';
 
 export interface ObservedOperation {
@@ -31,7 +31,7 @@ export function observedOperationOf({ invocation, completion }: KeyOperation): O
       ? 'unknown'
       : completion.type !== 'fail'
         ? 'ok'
-        : completion.f === 'cas' && completion.error === MISMATCH
+        : completion.f === 'cas' && completion.error === CAS_MISMATCH_ERROR
           ? 'mismatch'
           : 'refused';
   return {

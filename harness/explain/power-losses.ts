@@ -1,5 +1,5 @@
 /** Sentences about the data that power losses undid before a violation, from the details of the `nodes` check. */
-import { describeUndone, hasLostData } from '../../checkers/run/data-losses.ts';
+import { describeLostWrites, hasLostData } from '../../checkers/run/data-losses.ts';
 import type { NodesDetails } from '../../checkers/run/nodes.ts';
 import type { CheckResult } from '../../checkers/types.ts';
 import { formatRunTime, plural } from '../words/text.ts';
@@ -40,7 +40,7 @@ export function powerLossSentences(
   const shown = during.length > 0 ? during.slice(0, MAX_LISTED) : losses.slice(-MAX_LISTED);
   const sentences = shown.map(
     (loss) =>
-      `The power loss of ${loss.node} requested at ${formatRunTime(loss.time / 1e6)} undid what was not synced: ${describeUndone(loss)}.`,
+      `The power loss of ${loss.node} requested at ${formatRunTime(loss.time / 1e6)} undid what was not synced: ${describeLostWrites(loss)}.`,
   );
   if (losses.length > shown.length) {
     sentences.push(

@@ -41,7 +41,7 @@ export function explainQueue(
   return (
     explainImpossibleElement(element, moves) ??
     explainDuplicateRemoval(element, moves) ??
-    (order === 'any' ? undefined : explainOvertaken(element, moves, order))
+    (order === 'any' ? undefined : explainOutOfOrderRemoval(element, moves, order))
   );
 }
 
@@ -133,7 +133,7 @@ function explainFalselyEmpty(moves: QueueOperations): ViolationText | undefined 
 }
 
 /** Finds another element that had to be removed first. */
-function explainOvertaken(
+function explainOutOfOrderRemoval(
   element: Json,
   moves: QueueOperations,
   order: Exclude<RemovalOrder, 'any'>,

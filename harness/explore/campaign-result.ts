@@ -2,7 +2,7 @@
 import { fulfilsExpectation, isExpected } from '../findings/expectation.ts';
 import { verdictOfSeeds, whyInconclusive } from '../findings/gate.ts';
 import { count, plural } from '../words/text.ts';
-import { hasVerdict, USER_CODE } from './failures.ts';
+import { hasVerdict, USER_CODE_CHECKER } from './failures.ts';
 import type { ExplorationReport } from './report.ts';
 
 export type VerdictFields = Pick<
@@ -20,7 +20,10 @@ export interface CampaignResult {
 /** A finding takes precedence over an error, which takes precedence over an inconclusive campaign. */
 export function campaignResult(report: VerdictFields): CampaignResult {
   const { tally, failures, maxUnknown } = report;
-  const byUser = failures.reduce((sum, group) => sum + (group.checker === USER_CODE ? group.count : 0), 0);
+  const byUser = failures.reduce(
+    (sum, group) => sum + (group.checker === USER_CODE_CHECKER ? group.count : 0),
+    0,
+  );
   const error: CampaignResult = { status: tally.crashed > byUser ? 'failed' : 'failed in user code' };
   if (report.expect === 'invalid')
     return searchResult(report) ?? (tally.crashed > 0 ? error : { status: 'unknown' });

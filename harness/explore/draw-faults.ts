@@ -29,7 +29,7 @@ export function drawFaults(
   scene: RunDimensions,
   families = drawFamilies(space, randomStream(seed, 'explore', 'families')),
 ): NemesisEntry[] {
-  const first = drawCatchUp(seed, lanes, space, scene);
+  const first = drawCatchUpFaults(seed, lanes, space, scene);
   // A single further lane at most, because more would rarely let the others make progress without the node.
   const others = first.length > 0 ? Math.min(1, lanes - 2) : lanes;
   const rest = Array.from({ length: others }, (_, lane) =>
@@ -61,7 +61,7 @@ export function drawParameters(fault: FaultName, drawing: FaultDrawContext): Dra
  * then catch up from peers that have lost what they kept for it in memory, which usually takes a full state transfer.
  * Independent lanes rarely overlap in this way. The node itself mostly keeps running, with its clients and caches.
  */
-export function drawCatchUp(
+export function drawCatchUpFaults(
   seed: number,
   lanes: number,
   { families, program }: FaultSpace,
@@ -128,7 +128,13 @@ export function drawLane(
       : space.program === undefined
         ? periodicTiming(least, scene, random)
         : sparseTiming(scene, random, isAfterReply);
-  let parameters = drawParameters(fault, { space, dimensions: scene, triggered, always, random });
+  let parameters = drawParameters(fault, {
+    space,
+    dimensions: scene,
+    isTriggered: triggered,
+    always,
+    random,
+  });
   // Sometimes target all nodes: recovery differs when no running node is left to copy data from.
   if (space.program !== undefined && mayBeInstant === true && !triggered && chance(15, random))
     parameters = { ...parameters, target: 'all' };

@@ -34,7 +34,7 @@ const MAX_FAILURES = 10_000;
 /** Maximum number of seeds listed per reason for an `unknown` verdict. */
 const MAX_UNKNOWN = 10;
 
-const NO_REASON: Finding = { checker: 'verdict', kind: 'unknown', summary: 'unknown' };
+const UNKNOWN_VERDICT_FINDING: Finding = { checker: 'verdict', kind: 'unknown', summary: 'unknown' };
 
 /** Runs the plan of one seed, locally or remotely. Never rejects. */
 export interface SeedRunner {
@@ -84,7 +84,7 @@ export interface ExplorationResult {
   readonly tally: Tally;
   readonly coverage: Coverage;
   readonly code: ReachedCode;
-  readonly meetings: VariationCoverage;
+  readonly variationCoverage: VariationCoverage;
   /** Covers the seeds that steering has learned from. */
   readonly mutators: readonly MutatorResult[];
   readonly failures: Failures;
@@ -231,7 +231,7 @@ export async function explore(space: Space, options: ExploreOptions): Promise<Ex
     const isKept = [
       add(failures, triaged.failures, triaged.failures.length > 0 ? options.save(ran) : undefined),
       add(known, triaged.known),
-      add(unknowns, triaged.status === 'unknown' ? [judged?.undecided[0] ?? NO_REASON] : []),
+      add(unknowns, triaged.status === 'unknown' ? [judged?.undecided[0] ?? UNKNOWN_VERDICT_FINDING] : []),
     ];
     if (!isKept.includes(true)) discard(outcome);
   }
@@ -246,6 +246,16 @@ export async function explore(space: Space, options: ExploreOptions): Promise<Ex
   }
 
   function results(): ExplorationResult {
-    return { tally, coverage, code, meetings, mutators: search.results, failures, unknowns, known, traits };
+    return {
+      tally,
+      coverage,
+      code,
+      variationCoverage: meetings,
+      mutators: search.results,
+      failures,
+      unknowns,
+      known,
+      traits,
+    };
   }
 }

@@ -31,11 +31,11 @@ export interface FailureGroup {
 const MAX_KINDS = 500;
 
 /** The `checker` of seeds that ended with an error in the user's own code. */
-export const USER_CODE = 'your code';
+export const USER_CODE_CHECKER = 'your code';
 
 /** Returns whether the seeds of a group with this `checker` reached a verdict. */
 export function hasVerdict(checker: string): boolean {
-  return checker !== 'harness' && checker !== USER_CODE;
+  return checker !== 'harness' && checker !== USER_CODE_CHECKER;
 }
 
 interface MutableFailureGroup extends FailureGroup {
@@ -100,5 +100,5 @@ export function describeSeedError(outcome: Extract<SeedOutcome, { kind: 'crashed
   const cause = (checker: string, summary: string): Finding => ({ checker, kind: kindOf(summary), summary });
   if (outcome.kind === 'hung') return cause('harness', `timed out after ${outcome.limit} ms of real time`);
   const error = outcome.error.split('\n', 1)[0]!;
-  return outcome.isUsers ? cause(USER_CODE, error) : cause('harness', `the run failed: ${error}`);
+  return outcome.isUsers ? cause(USER_CODE_CHECKER, error) : cause('harness', `the run failed: ${error}`);
 }

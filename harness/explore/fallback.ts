@@ -3,7 +3,7 @@ import type { NemesisEntry } from '../../nemesis/faults.ts';
 import { isThreadMoment } from '../../nemesis/moments/moment.ts';
 import type { Plan } from '../plan/index.ts';
 import type { SeedOutcome } from './outcome.ts';
-import { spinPredictor } from './spinning.ts';
+import { createBusyLoopPredictor } from './spinning.ts';
 
 type RunSeed = (plan: Plan, signal: AbortSignal) => Promise<SeedOutcome>;
 
@@ -19,7 +19,7 @@ export function withFallback(
   let hasWorked = false;
   let failures = 0;
   let why = '';
-  const whySpins = spinPredictor();
+  const whySpins = createBusyLoopPredictor();
   return async (plan, signal) => {
     const predicted = await whySpins(plan);
     if (predicted === undefined && (hasWorked || failures < MAX_INITIAL_FALLBACKS)) {

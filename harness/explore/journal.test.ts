@@ -34,13 +34,13 @@ test('a resumed campaign reuses recorded outcomes and runs only the remaining se
   for (const seed of [1, 2]) await first.run(plan(seed), signal);
   // Simulate a kill in the middle of writing a line.
   appendFileSync(join(campaignFolder, 'campaign.jsonl'), '[3,{"kind":"hu');
-  const again = Journal.unfinished(parentFolder)!;
+  const again = Journal.openUnfinished(parentFolder)!;
   expect([again.head, again.size]).toEqual([journalHead, 2]);
   const rest = again.wrapRunner(recordingRunner(ran));
   for (const seed of [1, 2, 3])
     expect(await rest.run(plan(seed), signal)).toEqual({ kind: 'hung', limit: seed });
   expect(ran).toEqual([1, 2, 3]);
-  expect(Journal.unfinished(parentFolder)!.size).toBe(3);
+  expect(Journal.openUnfinished(parentFolder)!.size).toBe(3);
 });
 
 test('a campaign journal with chunks out of order and a gap returns the recorded outcome of each seed', async () => {
@@ -54,21 +54,21 @@ test('a campaign journal with chunks out of order and a gap returns the recorded
   });
   for (const seed of [3, 1, 2, 7, 4, 6]) await first.run(plan(seed), signal);
   const ran: number[] = [];
-  const rest = Journal.unfinished(parentFolder)!.wrapRunner(recordingRunner(ran));
+  const rest = Journal.openUnfinished(parentFolder)!.wrapRunner(recordingRunner(ran));
   const seeds = [1, 2, 3, 4, 5, 6, 7];
   const outcomes = await Promise.all(seeds.map((seed) => rest.run(plan(seed), signal)));
   expect(seeds.filter((seed, at) => !isDeepStrictEqual(outcomes[at], outcomeOf(seed)))).toEqual([5]);
   expect(ran).toEqual([5]);
-  expect(Journal.unfinished(parentFolder)!.size).toBe(7);
+  expect(Journal.openUnfinished(parentFolder)!.size).toBe(7);
 });
 
 test('an interrupted campaign is resumed, but a finished one is not', () => {
   Journal.begin(campaignFolder, journalHead);
   writeFileSync(join(campaignFolder, 'report.json'), '{"interrupted":true}');
-  expect(Journal.unfinished(parentFolder)).toBeDefined();
+  expect(Journal.openUnfinished(parentFolder)).toBeDefined();
   writeFileSync(join(campaignFolder, 'report.json'), '{"interrupted":false}');
-  expect(Journal.unfinished(parentFolder)).toBeUndefined();
-  expect(Journal.unfinished(join(parentFolder, 'none'))).toBeUndefined();
+  expect(Journal.openUnfinished(parentFolder)).toBeUndefined();
+  expect(Journal.openUnfinished(join(parentFolder, 'none'))).toBeUndefined();
 });
 
 test("a campaign's elapsed time accumulates across resumes", async () => {
@@ -78,8 +78,8 @@ test("a campaign's elapsed time accumulates across resumes", async () => {
     .wrapRunner(takingASecond, () => now)
     .run(plan(1), signal);
   now += 60_000; // time passes while the campaign is stopped
-  await Journal.unfinished(parentFolder)!
+  await Journal.openUnfinished(parentFolder)!
     .wrapRunner(takingASecond, () => now)
     .run(plan(2), signal);
-  expect(Journal.unfinished(parentFolder)!.elapsed).toBe(2000);
+  expect(Journal.openUnfinished(parentFolder)!.elapsed).toBe(2000);
 });

@@ -60,7 +60,7 @@ export class Journal {
   }
 
   /** Opens the newest unfinished journal under `parent`. Returns undefined if there is none. */
-  static unfinished(parent: string): Journal | undefined {
+  static openUnfinished(parent: string): Journal | undefined {
     if (!existsSync(parent)) return undefined;
     const folders = readdirSync(parent)
       .filter((name) => name.startsWith('explored-'))
@@ -107,7 +107,7 @@ export class Journal {
     let last = '';
     let lines = 0;
     let bytes = 0;
-    for (const line of wholeLines(file)) {
+    for (const line of readCompleteLines(file)) {
       first ??= line;
       last = line;
       lines++;
@@ -125,13 +125,13 @@ export class Journal {
 /** Yields the first `count` entries after the header, ignoring those appended since. */
 function* entriesOf(file: string, count: number): Generator<JournalEntry> {
   let index = 0;
-  for (const line of wholeLines(file)) {
+  for (const line of readCompleteLines(file)) {
     if (index > 0) yield JSON.parse(line) as JournalEntry;
     if (index++ === count) return;
   }
 }
 
-function* wholeLines(file: string): Generator<string> {
+function* readCompleteLines(file: string): Generator<string> {
   const decoder = new StringDecoder();
   let rest = '';
   for (const chunk of readChunksSync(file)) {

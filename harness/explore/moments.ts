@@ -4,12 +4,12 @@
  */
 import type { Losses } from '../../nemesis/host.ts';
 import { parseOperation, type Moment } from '../../nemesis/moments/moment.ts';
-import { writtenMoment } from '../faults/moment-fields.ts';
+import { toMomentFields } from '../faults/moment-fields.ts';
 import { nemesisEntry, type Plan } from '../plan/index.ts';
 import type { RunObservations } from './observed.ts';
 import { repetitionOf, type Candidate, type Strategy } from './strategy.ts';
 
-const AFTER_REPLY: Moment = { when: 'after', operation: 'reply' };
+const AFTER_REPLY_MOMENT: Moment = { when: 'after', operation: 'reply' };
 
 /** Returns the moments at which to inject faults: the most common file operation first, and then the rarest ones. */
 export function candidateMoments({ operations, sequences, writes = [] }: RunObservations): readonly Moment[] {
@@ -29,7 +29,7 @@ export function candidateMoments({ operations, sequences, writes = [] }: RunObse
   }
   const plain = kinds.map((text) => [text === kinds.at(-1) ? 0 : count(text), at('before', text)] as const);
   return [
-    AFTER_REPLY,
+    AFTER_REPLY_MOMENT,
     ...[...plain, ...inContext.values()].sort(([a], [b]) => a - b).map(([, moment]) => moment),
     ...kinds.map((text) => at('after', text)),
     // Inject only after a write: the state just before a write equals the state after the previous operation.
@@ -41,7 +41,7 @@ export function candidateMoments({ operations, sequences, writes = [] }: RunObse
 export function withPowerLossAt(plan: Plan, moment: Moment, loses: Losses | 'nothing'): Plan {
   const fault = nemesisEntry({
     ...(loses === 'nothing' ? { fault: 'crash' } : { fault: 'power-loss', loses }),
-    on: writtenMoment(moment),
+    on: toMomentFields(moment),
     for: '100ms',
     every: '1s',
   });

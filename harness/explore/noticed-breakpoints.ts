@@ -5,7 +5,7 @@ import type { SeedOutcome } from './outcome.ts';
 
 type RunSeed = (plan: Plan, signal: AbortSignal) => Promise<SeedOutcome>;
 
-const NOTICED_REASON = 'the program notices breakpoints, as when it reads its own code';
+const BREAKPOINTS_DETECTED_REASON = 'the program notices breakpoints, as when it reads its own code';
 
 const isValid = (outcome: SeedOutcome): boolean => outcome.kind === 'judged' && outcome.verdict === 'valid';
 const hasNodeFailed = (outcome: SeedOutcome): boolean =>
@@ -42,7 +42,7 @@ export function withBreakpointFallback(run: RunSeed, discard: (outcome: SeedOutc
     }
     const outcome = await run(without(plan, false), signal);
     return outcome.kind === 'judged'
-      ? { ...outcome, fallback: { host: plan.host, why: NOTICED_REASON } }
+      ? { ...outcome, fallback: { host: plan.host, why: BREAKPOINTS_DETECTED_REASON } }
       : outcome;
   };
 }

@@ -1,6 +1,6 @@
 /** Exploration report: the output of `--json`, and the source of the human-readable output. */
 import type { CodeReport } from '../coverage/code-report.ts';
-import { MAX_UNKNOWN } from '../findings/gate.ts';
+import { MAX_UNKNOWN_FRACTION } from '../findings/gate.ts';
 import type { Plan } from '../plan/index.ts';
 import type { MarkCoverage } from './coverage.ts';
 import type { ExplorationResult } from './explore.ts';
@@ -85,14 +85,23 @@ export interface CampaignMetadata extends Pick<
 }
 
 export function reportOf(
-  { tally, coverage, meetings, mutators, failures, unknowns, known, traits }: ExplorationResult,
+  {
+    tally,
+    coverage,
+    variationCoverage: meetings,
+    mutators,
+    failures,
+    unknowns,
+    known,
+    traits,
+  }: ExplorationResult,
   { plan, elapsed, ...rest }: CampaignMetadata,
 ): ExplorationReport {
   return {
     plan: plan.name,
     expect: plan.expect,
     ...(plan.expectedFindings && { expectedFindings: plan.expectedFindings }),
-    maxUnknown: plan.explore?.maxUnknown ?? MAX_UNKNOWN,
+    maxUnknown: plan.explore?.maxUnknown ?? MAX_UNKNOWN_FRACTION,
     ...rest,
     // Round to microseconds: the last digits of the sum depend on the order in which threads finish.
     tally: { ...tally, virtual: Math.round(tally.virtual * 1000) / 1000 },

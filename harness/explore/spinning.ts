@@ -7,7 +7,7 @@ import type { Plan } from '../plan/index.ts';
 import { systemOf } from '../programs/system-of.ts';
 
 /** Returns a function that gives the reason if the program of a plan is known to spin. It asks each release only once. */
-export function spinPredictor(): (plan: Plan) => Promise<string | undefined> {
+export function createBusyLoopPredictor(): (plan: Plan) => Promise<string | undefined> {
   const releases = new Map<string, Promise<Release | undefined>>();
   return async ({ system: settings }) => {
     // The run itself reports a system or a release that cannot be loaded.

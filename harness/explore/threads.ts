@@ -14,7 +14,7 @@ import type { SeedOutcome } from './outcome.ts';
 const WORKER_MODULE = builtModule(import.meta.url, 'seed-worker');
 
 /** Memory limit of a simulation thread in bytes, far more than any in-memory run needs. */
-export const THREAD_MEMORY = 2 ** 31;
+export const THREAD_MEMORY_BYTES = 2 ** 31;
 
 export interface ThreadsOptions {
   readonly threads: number;
@@ -32,7 +32,7 @@ export interface Threads extends SeedRunner {
 }
 
 export function seedThreads({ threads, limit, memory, worker = WORKER_MODULE }: ThreadsOptions): Threads {
-  tuneCollector(threads);
+  tuneGarbageCollector(threads);
   const pool = threadPool(worker, threads, memory);
   // Queue seeds here rather than in the pool, so that waiting does not count against their timeout.
   const whenFree = pLimit(threads);
@@ -66,7 +66,7 @@ export function seedThreads({ threads, limit, memory, worker = WORKER_MODULE }: 
 }
 
 /** Tunes the garbage collector. V8 supports these flags only per process, not per thread. */
-function tuneCollector(threads: number): void {
+function tuneGarbageCollector(threads: number): void {
   // V8 would allocate histories in the old generation, although a history is garbage as soon as its seed ends.
   setFlagsFromString('--no-allocation-site-pretenuring');
   // Make full collections rare. Each one discards the compiled code of a seed's closures, and by default V8 runs one

@@ -10,7 +10,7 @@ export const parseShareAmount: ParseAmount = (value) =>
   parseShare(value, { min: -Infinity, max: Infinity, expected: '' });
 
 /** Reports an amount or range that is zero, or a range whose minimum exceeds its maximum. */
-export function checkDrawn(
+export function checkAmountRange(
   entry: object,
   { path }: ValidationContext,
   field: string,

@@ -9,7 +9,7 @@ import { GROUP_NAME } from '../fields/topology.ts';
 import { ownProperty, inBackticks, type Diagnostic } from '../fields/diagnostic.ts';
 import { collapseSpan, formatDuration, formatShare, toSpan } from '../fields/units.ts';
 import { milliseconds } from '../words/text.ts';
-import { parseDurationAmount, parseShareAmount, checkDrawn, isZero } from './amounts.ts';
+import { parseDurationAmount, parseShareAmount, checkAmountRange, isZero } from './amounts.ts';
 import { MANUAL_TIMING, choicesForTargets } from './manual.ts';
 import { drawTarget, formatRoundedDuration as drawnDuration, type DrawnFields } from './drawing.ts';
 import type { ValidationContext, FaultDefinition } from './definition.ts';
@@ -28,7 +28,7 @@ const { defaults } = faults.clock;
 /** The range of `drift` keeps a clock advancing, at no more than twice the real speed. */
 const driftSchema = share({ min: -0.5, max: 1, expected: 'a drift such as 2% or -0.5%' });
 /** The largest jump in ms if the plan has not asked for clock faults. Systems that rely on clocks tolerate this much. */
-const MILD_JUMP = 200;
+const MILD_JUMP_MS = 200;
 const RATE_EXPECTATION = 'a positive number: clock ms per real ms';
 
 const planEntrySchema = fields({
@@ -103,12 +103,12 @@ export const clock: FaultDefinition<
     return { fault, target, mode, offset: collapseSpan(entry.offset), ...period };
   },
   validate: (entry, around) => [
-    ...foreignFields(entry, around),
-    ...checkDrawn(entry, around, 'offset', {
+    ...checkFieldsOfOtherModes(entry, around),
+    ...checkAmountRange(entry, around, 'offset', {
       parse: parseDurationAmount,
       nothing: 'an offset of 0 has no effect',
     }),
-    ...checkDrawn(entry, around, 'drift', {
+    ...checkAmountRange(entry, around, 'drift', {
       parse: parseShareAmount,
       nothing: 'a drift of 0 has no effect',
     }),
@@ -134,7 +134,7 @@ export const clock: FaultDefinition<
     draw(drawing): DrawnFields {
       const { random } = drawing;
       if (drawing.space.program?.isMild === true) {
-        const jump = drawnDuration(logUniform(MILD_JUMP / 10, MILD_JUMP, random));
+        const jump = drawnDuration(logUniform(MILD_JUMP_MS / 10, MILD_JUMP_MS, random));
         return { target: 'one', mode: 'bump', offset: chance(50, random) ? `-${jump}` : jump };
       }
       const target = drawTarget(drawing);
@@ -182,7 +182,7 @@ const MODES_BY_FIELD: { readonly [field: string]: readonly string[] } = {
   period: ['strobe'],
 };
 
-function foreignFields(entry: object, around: ValidationContext): readonly Diagnostic[] {
+function checkFieldsOfOtherModes(entry: object, around: ValidationContext): readonly Diagnostic[] {
   const mode = String(ownProperty(entry, 'mode') ?? defaults.mode);
   if (!CLOCK_MODES.some((known) => known === mode)) return [];
   return Object.entries(MODES_BY_FIELD).flatMap(([field, modes]) =>

@@ -1,5 +1,5 @@
 import type { z } from 'zod';
-import { describeUndone, parseLosses } from '../../checkers/run/data-losses.ts';
+import { describeLostWrites, parseLosses } from '../../checkers/run/data-losses.ts';
 import { faults } from '../../nemesis/faults.ts';
 import { fields } from '../fields/fields.ts';
 import { MANUAL_TIMING, choicesForTargets } from './manual.ts';
@@ -28,7 +28,7 @@ export function crashEvidence(evidence: FaultEvidence): string {
   const losses = parseLosses(evidence);
   if (losses.length === 0) return '';
   if (losses.every(({ loses }) => loses === 'nothing')) return ' (process kill: unsynced data was kept)';
-  return ` (power loss: undid ${losses.map((loss) => `${describeUndone(loss)} on ${loss.node}`).join('; ')})`;
+  return ` (power loss: undid ${losses.map((loss) => `${describeLostWrites(loss)} on ${loss.node}`).join('; ')})`;
 }
 
 export const crash: FaultDefinition<

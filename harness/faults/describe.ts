@@ -33,7 +33,7 @@ function formatSpan({ min, max }: Span): string {
 }
 
 /** In ns. */
-const NOTICEABLE_LAG = 1e8;
+const NOTICEABLE_LAG_NS = 1e8;
 
 /** Describes a nemesis op when a fault starts, ends, is skipped or fails. Returns undefined for invocations. */
 export function describeFault(op: Op): string | undefined {
@@ -46,7 +46,7 @@ export function describeFault(op: Op): string | undefined {
   if (step === 'start') {
     const moment = typeof value['moment'] === 'string' ? ` (${value['moment']})` : '';
     const since = objectOrEmpty(value['since'])['time'];
-    const isLate = typeof since === 'number' && op.time - since >= NOTICEABLE_LAG;
+    const isLate = typeof since === 'number' && op.time - since >= NOTICEABLE_LAG_NS;
     return `▼ ${fault} ${stringOrEmpty(value['about'])}${moment}${isLate ? ` (since ${(since / 1e9).toFixed(2)} s)` : ''}`;
   }
   if (step === 'stop') {

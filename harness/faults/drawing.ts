@@ -52,7 +52,7 @@ export interface FaultDrawContext {
   readonly space: FaultSpace;
   readonly dimensions: RunDimensions;
   /** Whether a mark triggers the fault. */
-  readonly triggered: boolean;
+  readonly isTriggered: boolean;
   /** Whether the fault is active during the whole run. */
   readonly always: boolean;
   readonly random: Random;
@@ -63,7 +63,7 @@ export type DrawnFields = {
   readonly [field: string]: string | boolean | { readonly [part: string]: string | number };
 };
 
-export function drawTarget({ dimensions, triggered, random }: FaultDrawContext): NamedTarget {
+export function drawTarget({ dimensions, isTriggered: triggered, random }: FaultDrawContext): NamedTarget {
   if (triggered && chance(60, random)) return 'trigger';
   return pick(
     NAMED_TARGETS.filter((name) => name !== 'trigger' && (NODES_FOR_TARGET[name] ?? 1) <= dimensions.nodes),

@@ -5,9 +5,9 @@ import { ownProperty } from '../fields/diagnostic.ts';
 import { count, fields, text } from '../fields/fields.ts';
 import { GROUP_NAME } from '../fields/topology.ts';
 
-const PATTERN = "a file pattern such as '*.wal'";
+const FILE_PATTERN_EXPECTATION = "a file pattern such as '*.wal'";
 const OPERATION_EXPECTATION = "an operation other than write, such as 'sync *.wal' or 'rename db.tmp to db'";
-const MAX_NTH = 1_000_000_000;
+const MAX_OCCURRENCE = 1_000_000_000;
 
 const operationSchema = z
   .string({ error: OPERATION_EXPECTATION })
@@ -29,7 +29,7 @@ export const momentFields = fields({
     .describe(
       '`transfer` holds a node, in lockstep, between the parts of what it sends to another node. `action`: a `do` fault has begun on a node.',
     ),
-  bytes: count(1, MAX_NTH)
+  bytes: count(1, MAX_OCCURRENCE)
     .optional()
     .describe('How much of a transfer is sent before the moment. Defaults to 4096.'),
   enter: text('the name of a function, such as WAL.Save')
@@ -37,12 +37,12 @@ export const momentFields = fields({
     .describe(
       'Holds the thread that enters this function, in lockstep. Any leading qualifiers can be left out.',
     ),
-  file: text(PATTERN)
+  file: text(FILE_PATTERN_EXPECTATION)
     .optional()
     .describe(
       'Matches the end of a path in the data folder. `*` is any text and `#` a number. Defaults to any file.',
     ),
-  to: text(PATTERN)
+  to: text(FILE_PATTERN_EXPECTATION)
     .optional()
     .describe(
       'The destination of a rename. Without `to`, `file` matches either name. For `role-change`, the new role.',
@@ -51,7 +51,7 @@ export const momentFields = fields({
     .array(operationSchema, { error: 'a list of operations' })
     .optional()
     .describe("The node's immediately preceding operations other than writes, oldest first."),
-  nth: count(1, MAX_NTH).optional().describe('Which occurrence, counted on each node. Defaults to 1.'),
+  nth: count(1, MAX_OCCURRENCE).optional().describe('Which occurrence, counted on each node. Defaults to 1.'),
   node: z
     .string({ error: 'a node such as n1' })
     .regex(GROUP_NAME, { error: 'a node such as n1' })
@@ -74,7 +74,7 @@ export function momentOf({ before, after, during, enter, ...rest }: WrittenMomen
   return { when: before === undefined ? 'after' : 'before', operation: before ?? after!, ...rest };
 }
 
-export function writtenMoment({
+export function toMomentFields({
   when,
   operation,
   following,

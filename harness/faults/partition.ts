@@ -77,7 +77,7 @@ export const partition: FaultDefinition<
 
   exploration: {
     takesEffectAtOnce: true,
-    draw({ space, dimensions, triggered, random }) {
+    draw({ space, dimensions, isTriggered: triggered, random }) {
       // Usually isolate just the node that reached the mark, since that node is at the critical moment.
       const lone = triggered && shapes.one.minNodes <= dimensions.nodes && chance(60, random);
       const shape = lone

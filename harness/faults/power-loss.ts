@@ -1,5 +1,5 @@
 import { z } from 'zod';
-import { LOSSES } from '../../nemesis/entry.ts';
+import { DATA_LOSS_KINDS } from '../../nemesis/entry.ts';
 import { faults } from '../../nemesis/faults.ts';
 import { MAX_SEED } from '../../nemesis/power-loss.ts';
 import { fields } from '../fields/fields.ts';
@@ -21,7 +21,7 @@ const { defaults } = faults['power-loss'];
 const SEED_EXPECTATION = `an integer from 0 to ${MAX_SEED}`;
 
 const lossesSchema = z
-  .enum(LOSSES)
+  .enum(DATA_LOSS_KINDS)
   .prefault(defaults.loses)
   .describe(
     'What is lost: all unsynced data (`unsynced`), all but its first pages (`torn`), that and the latest creations, removals and renames (`names`), or random unsynced pages (`pages`). `folders` is like `names`, but a name is durable only after a sync of its folder.',

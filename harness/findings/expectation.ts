@@ -11,7 +11,7 @@ export interface Expectation {
 /** The checks that report a failure of the program itself instead of a wrong result. */
 const PROGRAM_FAILURE_CHECKS = ['nodes', 'log-pattern', 'assertions', 'recovery'];
 /** The checks whose findings leave the other checks without the operations that they need. */
-const DISABLING_CHECKS = ['nodes', 'recovery', 'unreadable'];
+const PREREQUISITE_CHECKS = ['nodes', 'recovery', 'unreadable'];
 
 /** A bare `expect: invalid` in a plan stands for any finding except a crash, which would hide the intended one. */
 export function isExpected(finding: Finding, { expect, expectedFindings }: Expectation): boolean {
@@ -37,5 +37,5 @@ export function fulfilsExpectation(findings: readonly Finding[], expectation: Ex
 
 /** Returns whether the findings of a run explain why some of its checks have no verdict. */
 export function explainsUnknown(findings: readonly Finding[]): boolean {
-  return findings.some(({ checker }) => DISABLING_CHECKS.includes(checker));
+  return findings.some(({ checker }) => PREREQUISITE_CHECKS.includes(checker));
 }

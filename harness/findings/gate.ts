@@ -3,7 +3,7 @@ import type { Verdict } from '../../checkers/types.ts';
 import { count, plural } from '../words/text.ts';
 
 /** The share of unknown seeds that is tolerated by default. */
-export const MAX_UNKNOWN = 0.2;
+export const MAX_UNKNOWN_FRACTION = 0.2;
 
 export interface SeedCounts {
   /** All finished seeds. */
@@ -15,7 +15,7 @@ export interface SeedCounts {
 }
 
 /** The verdict is valid only if every finding is known and enough seeds were conclusive. */
-export function verdictOfSeeds(counts: SeedCounts, maxUnknown = MAX_UNKNOWN): Verdict {
+export function verdictOfSeeds(counts: SeedCounts, maxUnknown = MAX_UNKNOWN_FRACTION): Verdict {
   if (counts.invalid > 0) return 'invalid';
   return whyInconclusive(counts, maxUnknown) === undefined ? 'valid' : 'unknown';
 }
@@ -23,7 +23,7 @@ export function verdictOfSeeds(counts: SeedCounts, maxUnknown = MAX_UNKNOWN): Ve
 /** Returns why the seeds tested too little, or undefined if they tested enough. */
 export function whyInconclusive(
   { seeds, unknown }: SeedCounts,
-  maxUnknown = MAX_UNKNOWN,
+  maxUnknown = MAX_UNKNOWN_FRACTION,
 ): string | undefined {
   if (seeds === 0) return 'no seed ran, so nothing was tested';
   if (unknown === seeds) return 'every seed was unknown, so nothing was tested';

@@ -10,11 +10,11 @@ export interface Failure {
 
 const MAX_MESSAGE_LENGTH = 200;
 const CRASH_LINE = /^(?:panic|fatal error): .*/m;
-const TIMEOUT = /^panic: test timed out after (\S+)/m;
+const TIMEOUT_PATTERN = /^panic: test timed out after (\S+)/m;
 /** Matches a message that `t.Fatalf` or `t.Errorf` printed. */
 const TEST_LOG = /^ +(\w[\w.-]*\.go:\d+): (.*)/gm;
 /** The failure message that the course's test framework prints since 2025, followed by the call stack. */
-const TESTER_FATAL = /Fatal: (.*)(?:[^]*?^ +\S.*?([\w.-]+\.go:\d+)$)?/m;
+const TESTER_FATAL_PATTERN = /Fatal: (.*)(?:[^]*?^ +\S.*?([\w.-]+\.go:\d+)$)?/m;
 const LOG_PREFIX = /^(\d{4}\/\d\d\/\d\d )?(\d\d:\d\d:\d\d(\.\d+)? )?/;
 /** A frame of a Go stack trace: the function, and its file on the next line. */
 const STACK_FRAME = /^(\S+)\(.*\)\n\t.*?([\w.-]+\.go:\d+)/gm;
@@ -47,10 +47,10 @@ function describeHang(output: string): FailureMessage {
 }
 
 function reportedFailure(output: string): FailureMessage {
-  const timeout = TIMEOUT.exec(output);
+  const timeout = TIMEOUT_PATTERN.exec(output);
   const crash = CRASH_LINE.exec(output);
   // A failed test often crashes or hangs while it cleans up, so an explicit failure takes precedence.
-  const fatal = TESTER_FATAL.exec(output);
+  const fatal = TESTER_FATAL_PATTERN.exec(output);
   const logged = [...output.matchAll(TEST_LOG)].at(-1);
   if (fatal !== null && fatal[1] !== undefined && fatal[2] !== undefined)
     return { message: fatal[1], place: fatal[2] };

@@ -8,7 +8,7 @@ import { GoTestError } from './toolchain.ts';
 import { WASM_TARGET } from './wasm/compile.ts';
 import { wasmEngine } from './wasm/engine.ts';
 
-export interface OpenEngine extends GoEngine {
+export interface OpenedGoEngine extends GoEngine {
   /** The files whose tests build constraints exclude. */
   readonly excludedFiles: readonly string[];
 }
@@ -21,7 +21,7 @@ export async function openEngine(
   goPackage: GoPackage,
   options: EngineOptions,
   onNote: (note: string) => void,
-): Promise<OpenEngine> {
+): Promise<OpenedGoEngine> {
   const need = await whyNativeOnly(goPackage, options);
   const wasm = await testFilesOf(goPackage, WASM_TARGET);
   const native = wasm.excludedFiles.length === 0 && need === undefined ? wasm : await testFilesOf(goPackage);

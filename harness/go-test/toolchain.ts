@@ -45,15 +45,15 @@ export interface Toolchain {
   readonly workspace: string;
 }
 
-const OLDEST_MINOR = 22;
+const MIN_GO_MINOR_VERSION = 22;
 
 /** Returns the toolchain that `go` selects in `context.cwd`. */
 export async function toolchainOf(context: GoContext): Promise<Toolchain> {
   const printed = await runGo(['env', 'GOVERSION', 'GOROOT', 'GOMODCACHE', 'GOWORK'], context);
   const [version = '', root = '', moduleCache = '', workspace = ''] = printed.split(/\r?\n/);
-  if (Number(/go1\.(\d+)/.exec(version)?.[1] ?? 0) < OLDEST_MINOR) {
+  if (Number(/go1\.(\d+)/.exec(version)?.[1] ?? 0) < MIN_GO_MINOR_VERSION) {
     throw new GoTestError(
-      `Go 1.${OLDEST_MINOR} or later is required, but found ${version || 'an older version'}; see https://go.dev/dl`,
+      `Go 1.${MIN_GO_MINOR_VERSION} or later is required, but found ${version || 'an older version'}; see https://go.dev/dl`,
     );
   }
   return { version, root, moduleCache, workspace: workspace === 'off' ? '' : workspace };

@@ -1,2 +1,2 @@
 /** The timestamped copy of a Maelstrom node's output, whose `node.log` is plain text. */
-export const TIMED_OUTPUT = 'output.jsonl';
+export const TIMESTAMPED_OUTPUT_FILE = 'output.jsonl';

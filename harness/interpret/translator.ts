@@ -7,7 +7,7 @@ import { excerpt } from '../../history/notation.ts';
 import { extendObject } from '../../history/extend-object.ts';
 import { isList } from '../../history/json.ts';
 import { KeyNames } from '../../history/formats/key-names.ts';
-import { isClientOp, MISMATCH, type Op, type ProcessId } from '../../history/op.ts';
+import { isClientOp, CAS_MISMATCH_ERROR, type Op, type ProcessId } from '../../history/op.ts';
 import { needsArgument, type FunctionNames } from './function-names.ts';
 import { stepsOf } from '../../history/steps.ts';
 import { casTripleToKeyValue, asKeyValuePair } from './shapes.ts';
@@ -121,7 +121,7 @@ export class Translator {
       this.#processesWritingFalse.size > 0 && this.#processesWritingFalse.delete(op.process);
     if (type !== 'ok' || (value !== false && f !== 'cas')) return this.#check(op);
     if (f === 'cas') {
-      if (value === false) return this.#check(asFailure(op, MISMATCH));
+      if (value === false) return this.#check(asFailure(op, CAS_MISMATCH_ERROR));
       if (value === undefined || value === null || value === true || isList(value)) return this.#check(op);
       return `expected true or false from cas, or nothing, but found ${excerpt(value)}`;
     }

@@ -1,6 +1,6 @@
 /** Turns the results of a run's checks into its findings, and compares these with what the plan expects. */
 import { checkersByName, type CheckerName } from '../../checkers/catalogue.ts';
-import { kindOfQuote } from '../../checkers/run/log-template.ts';
+import { anomalyKindFromOutput } from '../../checkers/run/log-template.ts';
 import { GENERAL_PATTERNS } from '../explain/checks/cited.ts';
 import { explainsUnknown, fulfilsExpectation, type Expectation } from '../findings/expectation.ts';
 import { isListed, kindOf, signatureOf, type Finding } from '../findings/finding.ts';
@@ -53,7 +53,7 @@ function summaryInReleasedWording(summary: string): string {
 /** Returns the kind of a check without `anomalies`: it knows only one kind, or an earlier release recorded it. */
 function singleKindOf({ checker, summary }: CheckSummary, pattern: string | undefined): string {
   if (QUOTING_CHECKS.includes(checker))
-    return kindOfQuote(summary.replace(/(; see \S+)?(, and \d+ more.*)?$/s, ''));
+    return anomalyKindFromOutput(summary.replace(/(; see \S+)?(, and \d+ more.*)?$/s, ''));
   if (checker === 'linearizable' && pattern !== undefined) return pattern.replace(/^split brain: /, '');
   if (checker === 'workload') return kindOf(summary);
   const entry = Object.hasOwn(checkersByName, checker) ? checkersByName[checker as CheckerName] : undefined;

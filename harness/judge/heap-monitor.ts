@@ -16,7 +16,7 @@ export interface Heap {
 /** The fraction of the heap that reading a history may fill. Checking needs about the same amount in addition. */
 const MAX_HEAP_SHARE = 0.5;
 /** Garbage collection takes a second or two, so it is repeated only after usage grows by this share of the heap. */
-const COLLECTION_STEP = 0.05;
+const GC_GROWTH_SHARE = 0.05;
 
 /** Monitors heap usage while a history is read. */
 export class HeapMonitor {
@@ -39,7 +39,7 @@ export class HeapMonitor {
         `${history}: exceeded Node’s heap limit of ${count(megabytes!)} MB after reading ${count(Math.round(bytes / 2 ** 20))} MB; raise the limit (NODE_OPTIONS=--max-old-space-size=${wanted}), or check fewer keys at a time`,
       );
     }
-    this.#nextCheckShare = Math.max(MAX_HEAP_SHARE, share + COLLECTION_STEP);
+    this.#nextCheckShare = Math.max(MAX_HEAP_SHARE, share + GC_GROWTH_SHARE);
   }
 }
 

@@ -2,7 +2,7 @@
 import { extendObject } from '../../history/extend-object.ts';
 import type { Model, ModelOptions, Value } from 'porcupine-ts';
 import { modelNamed } from '../../checkers/linearizable/models.ts';
-import { MISMATCH, type Op } from '../../history/op.ts';
+import { CAS_MISMATCH_ERROR, type Op } from '../../history/op.ts';
 import { KEY_MEMBER } from '../../history/reader.ts';
 import { workloads } from '../../workloads/index.ts';
 import type { SystemInvariants } from '../../checkers/invariants/invariants.ts';
@@ -120,9 +120,10 @@ function failedCasOf(failedCas: FailedCas): ((op: Op) => Op) | undefined {
     case 'mismatch':
       return undefined;
     case 'observed': // only a cas that failed without an error counts as a mismatch
-      return (op) => (isFailedCas(op) && op.error === undefined ? extendObject(op, { error: MISMATCH }) : op);
+      return (op) =>
+        isFailedCas(op) && op.error === undefined ? extendObject(op, { error: CAS_MISMATCH_ERROR }) : op;
     case 'dropped':
-      return (op) => (isFailedCas(op) && op.error === MISMATCH ? { ...op, error: 'dropped' } : op);
+      return (op) => (isFailedCas(op) && op.error === CAS_MISMATCH_ERROR ? { ...op, error: 'dropped' } : op);
   }
 }
 

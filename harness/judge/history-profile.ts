@@ -18,7 +18,7 @@ export interface FunctionShapes {
 export interface HistoryProfile {
   readonly functions: ReadonlyMap<string, FunctionShapes>;
   /** The functions that returned a number other than their argument. */
-  readonly returnNumbers: ReadonlySet<string>;
+  readonly functionsReturningNumbers: ReadonlySet<string>;
   /** Whether any op has a key field. */
   readonly hasKeys: boolean;
   /** Whether values are `[key value]`. `perhaps`: all are pairs, but nothing shows that the first element is a key. */
@@ -44,7 +44,7 @@ type ShapeSets = { readonly [name in keyof FunctionShapes]-?: Set<Shape> };
 export class HistoryProfiler {
   readonly #functions = new Map<string, ShapeSets>();
   readonly #openOperations = new Map<ProcessId, Op>();
-  readonly #returnNumbers = new Set<string>();
+  readonly #functionsReturningNumbers = new Set<string>();
   #hasKeys = false;
   #areAllValuesPairs = true;
   /**
@@ -96,7 +96,7 @@ export class HistoryProfiler {
     if (!this.#hasNilReads && (asKeyValuePair(value) ?? [null, value])[1] === null)
       this.#hasNilReads = matchingFunction(op.f, ['read']) !== undefined;
     if (isSameValue(asked, value)) return;
-    if (typeof (asKeyValuePair(value)?.[1] ?? value) === 'number') this.#returnNumbers.add(op.f);
+    if (typeof (asKeyValuePair(value)?.[1] ?? value) === 'number') this.#functionsReturningNumbers.add(op.f);
     use.resultShapes.add(shapeOf(value));
     const pair = asKeyValuePair(value);
     if (pair !== undefined) {
@@ -108,7 +108,7 @@ export class HistoryProfiler {
   finish(): HistoryProfile {
     return {
       functions: this.#functions,
-      returnNumbers: this.#returnNumbers,
+      functionsReturningNumbers: this.#functionsReturningNumbers,
       hasKeys: this.#hasKeys,
       keysInValues: this.#keysInValues(),
       transactions: this.#transactions,

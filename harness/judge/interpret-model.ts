@@ -15,7 +15,7 @@ import { shellWord } from '../words/shell-words.ts';
 /** Switches to the model that checks results if the updates of a counter return numbers. */
 export function withResultCheckingModel(
   model: SourcedSetting<string>,
-  { returnNumbers }: HistoryProfile,
+  { functionsReturningNumbers: returnNumbers }: HistoryProfile,
   { map, ownModel }: UserOptions,
 ): SourcedSetting<string> {
   if (model.value !== 'counter' || model.from === 'plan' || ownModel !== undefined) return model;

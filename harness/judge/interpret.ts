@@ -74,11 +74,11 @@ function interpret(
           checkersByName[checks[0]!].importedFunctions,
         );
   if (plan === undefined && known !== undefined && (model === undefined || profile.transactions === 'none'))
-    refuseUnknown(profile, names, known, model?.value, checks);
+    rejectUnknownFunctions(profile, names, known, model?.value, checks);
   const keys: SourcedSetting<KeyInterpretation> = isTransactional
     ? { value: { from: 'nowhere' }, from: 'history' }
     : plan !== undefined && userOptions.key === undefined
-      ? fromPlan()
+      ? keySettingFromPlan()
       : interpretKeys(profile, model?.value, names, userOptions);
   return {
     checks,
@@ -175,7 +175,7 @@ function optionOrDefault<T>(userOptions: T | undefined, otherwise: T): SourcedSe
     : { value: userOptions, from: 'option' };
 }
 
-function fromPlan(): SourcedSetting<KeyInterpretation> {
+function keySettingFromPlan(): SourcedSetting<KeyInterpretation> {
   return { value: { from: 'member', name: 'key' }, from: 'plan' };
 }
 
@@ -201,7 +201,7 @@ function effectiveFunctions(
   return transactions === 'single' && model !== 'multi-register' ? STEP_FUNCTIONS : functions;
 }
 
-function refuseUnknown(
+function rejectUnknownFunctions(
   profile: HistoryProfile,
   names: FunctionNames,
   known: readonly string[],

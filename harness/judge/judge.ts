@@ -19,7 +19,7 @@ import { GoalsChecker, type Goals } from '../../checkers/run/goals.ts';
 import { Nodes } from '../../checkers/run/nodes.ts';
 import { NonVacuity, type Requirements } from '../../checkers/run/non-vacuity.ts';
 import { Recovery } from '../../checkers/run/recovery.ts';
-import { Unreadable } from '../../checkers/run/unreadable.ts';
+import { UnreadableKeysChecker } from '../../checkers/run/unreadable.ts';
 import { Stats } from '../../checkers/run/stats.ts';
 import type { Limits } from '../../checkers/limits.ts';
 import { NotChecked } from '../../checkers/not-checked.ts';
@@ -114,7 +114,7 @@ export async function judge(file: string, judgeOptions: JudgeOptions): Promise<J
   const maySegment = canSegment(asked.checks, asked.workload.model) && !asked.linearizable?.witness;
   if (maySegment && looksLong(file)) return judgeInSegments(file, asked);
   const judgement = new RunningCheck(asked);
-  const notes = new ReadingNotes();
+  const notes = new HistoryReadNotices();
   let isLong = false;
   const format = await readTranslatedOps(file, (op) => judgement.push(op), {
     ...asked.reading,
@@ -133,11 +133,11 @@ async function judgeInSegments(file: string, judgeOptions: JudgeOptions): Promis
   const deadline = judgeOptions.supervisor?.deadline ?? judgeOptions.limits?.deadline;
   const long = new LongHistory(file, reading, timeout, isTimeoutDefault, deadline);
   const judgement = new RunningCheck(judgeOptions, long);
-  const notes = new ReadingNotes();
+  const notes = new HistoryReadNotices();
   let isLate = false;
   const format = await long.reread(
     (op) => judgement.push(op),
-    () => (isLate = long.isLate),
+    () => (isLate = long.isTimedOut),
     notes.listeners,
   );
   const judged = await finishJudgement(judgement, notes, format, isLate ? {} : judgeOptions);
@@ -151,7 +151,7 @@ async function judgeInSegments(file: string, judgeOptions: JudgeOptions): Promis
 
 async function finishJudgement(
   judgement: RunningCheck,
-  { torn, changes }: ReadingNotes,
+  { torn, changes }: HistoryReadNotices,
   format: FormatName,
   { supervisor }: Pick<JudgeOptions, 'supervisor'>,
 ): Promise<JudgeResult> {
@@ -166,7 +166,7 @@ type OnPartial = (
 ) => void;
 
 /** Collects what the reader reports about the file. */
-class ReadingNotes {
+class HistoryReadNotices {
   torn: TornLine | undefined;
   readonly changes: string[] = [];
   readonly listeners: Pick<TranslatedReadOptions, 'onTorn' | 'onChange'> = {
@@ -294,7 +294,10 @@ function checkersFor(
   };
 }
 
-function finalPhaseCheckers(isViolationExpected: boolean): { recovery: Recovery; unreadable: Unreadable } {
-  const unreadable = new Unreadable();
+function finalPhaseCheckers(isViolationExpected: boolean): {
+  recovery: Recovery;
+  unreadable: UnreadableKeysChecker;
+} {
+  const unreadable = new UnreadableKeysChecker();
   return { recovery: new Recovery({ isViolationExpected, unreadable }), unreadable };
 }

@@ -29,7 +29,7 @@ export class LongHistory implements LongOptions {
   readonly #file: string;
   readonly #readOptions: TranslatedReadOptions;
   readonly #timeout: number;
-  readonly #scalesTimeout: boolean;
+  readonly #shouldScaleTimeout: boolean;
   readonly #start: number;
   /** Bytes read so far, in all passes. */
   #bytes = 0;
@@ -45,16 +45,16 @@ export class LongHistory implements LongOptions {
     this.#file = file;
     this.#readOptions = reading;
     this.#timeout = timeout;
-    this.#scalesTimeout = grows;
+    this.#shouldScaleTimeout = grows;
     this.#start = deadline === undefined ? performance.now() : deadline - timeout;
   }
 
   readonly timeLimit = (): number =>
-    this.#timeout * (this.#scalesTimeout ? Math.max(1, Math.ceil(this.#bytes / LONG_HISTORY_BYTES)) : 1);
+    this.#timeout * (this.#shouldScaleTimeout ? Math.max(1, Math.ceil(this.#bytes / LONG_HISTORY_BYTES)) : 1);
 
   readonly timeLeft = (): number => Math.max(0, this.timeLimit() - (performance.now() - this.#start));
 
-  get isLate(): boolean {
+  get isTimedOut(): boolean {
     return this.timeLeft() === 0;
   }
 

@@ -4,7 +4,7 @@
  */
 import { models } from 'porcupine-ts';
 import { incDecToAdd, conversionFor } from './edn-words.ts';
-import { ByFunction } from '../../checkers/by-function.ts';
+import { FunctionNameMap } from '../../checkers/by-function.ts';
 import { OperationReader } from '../../checkers/linearizable/operations.ts';
 import { excerpt } from '../../history/notation.ts';
 import { isClientOp, type Op, type ProcessId } from '../../history/op.ts';
@@ -73,7 +73,7 @@ export function startsWithValue(name: string | undefined): boolean {
 /** Returns a function that takes the ops of a history in order and reports any that the model cannot interpret. */
 export function unsupportedOpDetector(name: string): (op: Op) => string | undefined {
   const known = new Map(Object.entries(MODELS[name]!));
-  const argumentOf = new ByFunction((f) => known.get(f));
+  const argumentOf = new FunctionNameMap((f) => known.get(f));
   const probe = Object.hasOwn(COMMON_MODELS, name) || name === 'cas-register' ? undefined : modelProbe(name);
   return (op) => {
     if (!isClientOp(op)) return undefined;

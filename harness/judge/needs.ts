@@ -32,16 +32,16 @@ export interface ResourceNeeds {
 }
 
 /** Bytes per operation, measured with `kv`: in a plain history, in a compressed one, and in a check of the whole. */
-const PLAIN_BYTES = 208;
-const COMPRESSED_BYTES = 40;
+const PLAIN_BYTES_PER_OPERATION = 208;
+const COMPRESSED_BYTES_PER_OPERATION = 40;
 const MEMORY_BYTES_PER_OPERATION = 400;
 /** Bytes per operation during shrinking, which keeps the ops of the failing run and of one candidate as objects. */
-const SHRINKING_BYTES = 800;
+const SHRINK_BYTES_PER_OPERATION = 800;
 /** The approximate fraction of a check's memory that is on the JavaScript heap. */
 const HEAP_SHARE = 0.5;
-const SEGMENTED_MEMORY = 2 ** 30;
+const SEGMENTED_CHECK_MEMORY_BYTES = 2 ** 30;
 /** Operations per second that are assumed for `rate: max`. */
-const ASSUMED_RATE = 10_000;
+const ASSUMED_OPS_PER_SECOND = 10_000;
 /** Checks that keep nothing for each operation. */
 const STREAMING_CHECKS: readonly CheckerName[] = ['log-pattern', 'answers', 'invariants'];
 
@@ -51,9 +51,9 @@ const STREAMING_CHECKS: readonly CheckerName[] = ['log-pattern', 'answers', 'inv
  */
 export function estimateNeeds(plan: Plan, available: () => AvailableResources): ResourceNeeds | undefined {
   const { workload, time, checks } = plan;
-  const rate = workload.rate === Infinity ? ASSUMED_RATE : workload.rate;
+  const rate = workload.rate === Infinity ? ASSUMED_OPS_PER_SECOND : workload.rate;
   const operations = workload.operations?.length ?? Math.round((rate * time) / 1000);
-  if (operations * PLAIN_BYTES <= LONG_HISTORY_BYTES) return undefined;
+  if (operations * PLAIN_BYTES_PER_OPERATION <= LONG_HISTORY_BYTES) return undefined;
   const model = isSystemPath(workload.name) && !workload.own ? undefined : workloadOf(workload).model;
   const isSegmented = model !== undefined && SEGMENTED_MODELS.includes(model.name);
   const holding = checks.filter(
@@ -61,15 +61,15 @@ export function estimateNeeds(plan: Plan, available: () => AvailableResources): 
   );
   const bounded = holding.length === 0;
   // The uncompressed history stays on disk until its compressed copy is complete.
-  const disk = 2 * LONG_HISTORY_BYTES + operations * COMPRESSED_BYTES;
-  const memory = bounded ? SEGMENTED_MEMORY : operations * MEMORY_BYTES_PER_OPERATION;
+  const disk = 2 * LONG_HISTORY_BYTES + operations * COMPRESSED_BYTES_PER_OPERATION;
+  const memory = bounded ? SEGMENTED_CHECK_MEMORY_BYTES : operations * MEMORY_BYTES_PER_OPERATION;
   const warnings = resourceWarnings({ disk, memory, bounded }, available());
   const amount =
     workload.rate === Infinity
       ? `${count(operations)} operations if the system serves ${count(rate)} per second`
       : `up to ${count(operations)} operations`;
   const lines = [
-    `a long run: ${amount}, and a history of about ${formatBytes(operations * COMPRESSED_BYTES)} (compressed)`,
+    `a long run: ${amount}, and a history of about ${formatBytes(operations * COMPRESSED_BYTES_PER_OPERATION)} (compressed)`,
     bounded
       ? 'the history is checked in segments, in bounded memory'
       : `the check ${holding.join(' and ')} of workload ${workload.name} holds the whole history, in about ${formatBytes(memory)} of memory`,
@@ -106,7 +106,7 @@ export function tooLongToShrink(
   operations: number,
   heap = getHeapStatistics().heap_size_limit,
 ): string | undefined {
-  const needed = operations * SHRINKING_BYTES;
+  const needed = operations * SHRINK_BYTES_PER_OPERATION;
   if (needed <= heap) return undefined;
   return `shrinking holds the run's ${count(operations)} operations in about ${formatBytes(needed)} of memory, but Node's heap has ${formatBytes(heap)}; set NODE_OPTIONS=--max-old-space-size=${Math.ceil(needed / 2 ** 20)}, or find a shorter failing run with faultline explore`;
 }

@@ -5,7 +5,7 @@ import { expect, onTestFinished, test } from 'vitest';
 import { shippedPlans } from '../plan/bug-plans.ts';
 import { loadCatalogue, loadPlan, type Catalogue } from '../plan/index.ts';
 import { catalogue as small } from '../plan/test-catalogue.ts';
-import { agendaOf, BadPlan } from './agenda.ts';
+import { listMatrixTargets, BadPlan } from './agenda.ts';
 
 const catalogue: Catalogue = {
   ...small,
@@ -25,7 +25,7 @@ function writePlans(files: { readonly [path: string]: string }): string {
 
 function agendaFor(files: { readonly [path: string]: string }) {
   const folder = writePlans(files);
-  const { targets, swarms } = agendaOf(folder, catalogue);
+  const { targets, swarms } = listMatrixTargets(folder, catalogue);
   const short = (file: string | undefined) => file && relative(folder, file);
   return {
     aims: targets.map(({ bug, ownPlan, swarmPlan, host }) => [bug, short(ownPlan), short(swarmPlan), host]),
@@ -80,7 +80,7 @@ test('the bug matrix does not test a correct system with a randomized plan that 
 
 test('`faultline matrix` rejects an invalid plan', () => {
   const folder = writePlans({ 'explore/a.yaml': 'seed: none\n' });
-  expect(() => agendaOf(folder, catalogue)).toThrow(BadPlan);
+  expect(() => listMatrixTargets(folder, catalogue)).toThrow(BadPlan);
 });
 
 test(
@@ -88,7 +88,7 @@ test(
   { tags: ['deep'] },
   async () => {
     const all = await loadCatalogue();
-    const { targets } = agendaOf(shippedPlans()!, all);
+    const { targets } = listMatrixTargets(shippedPlans()!, all);
     expect(targets.length).toBeGreaterThanOrEqual(16);
     for (const { system, bug, ownPlan, swarmPlan } of targets) {
       expect(ownPlan, `${system} ${bug}`).toBeDefined();

@@ -27,7 +27,7 @@ export interface Swarm {
   readonly file: string;
 }
 
-export interface Agenda {
+export interface MatrixTargets {
   readonly targets: readonly BugTarget[];
   readonly swarms: readonly Swarm[];
 }
@@ -38,7 +38,7 @@ export class BadPlan extends Error {
 }
 
 /** Lists the bugs and exploration plans below `plans`. Throws `BadPlan` if a plan is missing or invalid. */
-export function agendaOf(plans: string, catalogue: Catalogue): Agenda {
+export function listMatrixTargets(plans: string, catalogue: Catalogue): MatrixTargets {
   const explored = readSwarmFiles(join(plans, 'explore'), catalogue).filter(
     ({ plan }) => !runsPrograms(plan.host),
   );

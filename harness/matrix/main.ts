@@ -11,12 +11,12 @@ import { printable } from '../words/printable.ts';
 import { statusLine } from '../words/status-line.ts';
 import { count, milliseconds } from '../words/text.ts';
 import { ExplorationFolder } from '../explore/exploration-folder.ts';
-import { seedThreads, THREAD_MEMORY } from '../explore/threads.ts';
+import { seedThreads, THREAD_MEMORY_BYTES } from '../explore/threads.ts';
 import { shippedPlans } from '../plan/bug-plans.ts';
 import { loadCatalogue } from '../plan/index.ts';
 import { environment } from '../runner/environment.ts';
 import { makeFolder } from '../store/make-folder.ts';
-import { agendaOf, BadPlan, type Agenda } from './agenda.ts';
+import { listMatrixTargets, BadPlan, type MatrixTargets } from './agenda.ts';
 import { argumentsFrom, BadArguments, HELP_TEXT, type Arguments, type Section } from './arguments.ts';
 import { exploreCorrectSystem } from './correct.ts';
 import { matrixPasses, isClean, type CorrectRow, type MatrixResult, type Row } from './rows.ts';
@@ -49,11 +49,11 @@ async function main(argv: readonly string[]): Promise<number> {
   }
   const plans = shippedPlans();
   if (plans === undefined) throw new BadPlan('no folder plans/ beside this program');
-  const agenda = agendaOf(plans, catalogue);
+  const agenda = listMatrixTargets(plans, catalogue);
   const say = given.json ? console.error : console.log;
   const interrupt = interruption(console.error);
   const start = new Date();
-  const threads = seedThreads({ threads: given.jobs, limit: SEED_LIMIT_MS, memory: THREAD_MEMORY });
+  const threads = seedThreads({ threads: given.jobs, limit: SEED_LIMIT_MS, memory: THREAD_MEMORY_BYTES });
   try {
     const { jobs, seed, seeds, tries, duration, out } = given;
     const folder = new ExplorationFolder(out, 'plans', seed, start);
@@ -82,7 +82,7 @@ async function main(argv: readonly string[]): Promise<number> {
 
 /** Runs the requested searches in turn. An interrupted search produces no row. */
 async function runSearches(
-  { targets, swarms }: Agenda,
+  { targets, swarms }: MatrixTargets,
   { isSelected, sections, systems, correct }: Arguments,
   options: Omit<SearchOptions, 'onSeeds'>,
   say: (line: string) => void,

@@ -42,7 +42,7 @@ export function drawTrace(way: MessageTrace, width: number): readonly DrawnLine[
       : ['The response may depend on these messages; some may be unrelated.']),
   ];
   return [
-    { text: `${' '.repeat(TIME_WIDTH)}  ${lifelines.head}`.trimEnd(), kind: 'head' },
+    { text: `${' '.repeat(TIME_WIDTH)}  ${lifelines.header}`.trimEnd(), kind: 'head' },
     ...lines,
     ...notes.map((text): DrawnLine => ({ text: `${' '.repeat(TIME_WIDTH)}  ${text}`, kind: 'note' })),
   ];
@@ -66,7 +66,7 @@ class Lifelines {
     this.width = isRoom ? lifeline * this.#names.length : 2 * longest + 4;
   }
 
-  get head(): string {
+  get header(): string {
     const lifeline = this.#lifelineWidth;
     if (lifeline === undefined) return '';
     return this.#names

@@ -23,7 +23,7 @@ export function findMessageLog(history: string): string | undefined {
   return isSafeFile(dirname(history), file) ? file : undefined;
 }
 
-const SENT_TIME = /^\{"sent":(\d+)/;
+const SENT_TIME_PATTERN = /^\{"sent":(\d+)/;
 
 /**
  * Yields the messages sent between `from` and `until` (ns), in order of arrival. Stops at the first line that is not
@@ -35,7 +35,7 @@ export async function* readMessages(
   until = Infinity,
 ): AsyncGenerator<RecordedMessage> {
   for await (const line of createInterface({ input: createReadStream(file), crlfDelay: Infinity })) {
-    const sent = Number(SENT_TIME.exec(line)?.[1]);
+    const sent = Number(SENT_TIME_PATTERN.exec(line)?.[1]);
     if (sent < from || sent > until) continue;
     try {
       yield parseExact(line) as unknown as RecordedMessage;

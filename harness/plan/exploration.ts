@@ -5,7 +5,7 @@
 import type { OptionSpec } from '../../systems/contract.ts';
 import { optionValue } from './option-value.ts';
 import type { Choice, Exploration } from './plan.ts';
-import type { WellFormedExploration } from './schema.ts';
+import type { SchemaValidExploration } from './schema.ts';
 import type { SwarmFields } from './swarm-fields.ts';
 import { formatDuration } from '../fields/units.ts';
 
@@ -19,7 +19,7 @@ type ShareField = (typeof PROBABILITY_FIELDS)[number];
 type WrittenChoice<T> = T | T[] | { min: T; max: T };
 
 export function resolveExploration(
-  written: WellFormedExploration,
+  written: SchemaValidExploration,
   specs: { readonly [option: string]: OptionSpec },
 ): Exploration {
   const { options, ops, sim, faults, triggers, finds, realTime, keepGoing, maxUnknown, coverage } = written;
@@ -64,7 +64,7 @@ export function resolveExploration(
 export function toWrittenExploration(
   explore: Exploration,
   durations: readonly string[],
-): WellFormedExploration {
+): SchemaValidExploration {
   const { options, ops, sim, faults, triggers, finds, realTime, keepGoing, maxUnknown, coverage } = explore;
   const { actions, dense } = explore;
   return {

@@ -37,7 +37,7 @@ export interface AppliedOverrides {
   readonly mistakes: readonly OptionDiagnostic[];
 }
 
-const MAX_STEPS = 10;
+const MAX_PATH_DEPTH = 10;
 
 /** Modifies `doc` in place. An override that cannot be applied is skipped and returned as an error. */
 export function applyOverrides(
@@ -77,7 +77,7 @@ function splitSetting(text: string): { readonly path: Path; readonly value: unkn
       expected,
     };
   }
-  if (steps.length > MAX_STEPS) return { message: 'the path is deeper than any plan field' };
+  if (steps.length > MAX_PATH_DEPTH) return { message: 'the path is deeper than any plan field' };
   const value = text.slice(equals + 1);
   if (value.trim() === '') return { message: 'expected a value after the =', expected };
   const { doc, mistakes } = parseYaml(value);

@@ -2,7 +2,7 @@
 import { hasInvariants } from '../programs/chosen-invariants.ts';
 import { operationsOf } from '../programs/clients/index.ts';
 import { hasImages } from '../programs/container-fields.ts';
-import { DESCRIBED_NODES, type ProgramSpec } from '../programs/described.ts';
+import { NODE_COUNT_LIMITS, type ProgramSpec } from '../programs/described.ts';
 import type { PlanProgramFields } from '../programs/extended.ts';
 import { portsOf } from '../programs/ports.ts';
 import { definesClient, describesProgram, programFields, type ClientFields } from '../programs/fields.ts';
@@ -22,7 +22,7 @@ export function entryOfSystem(system: unknown, named: SystemEntry | undefined): 
   if (!describesProgram(system)) return named?.isProgram === true ? extendedEntry(system, named) : named;
   if (ownProperty(system, 'protocol') !== undefined) return entryOfMaelstrom(system);
   return extendedEntry(system, {
-    nodes: { ...DESCRIBED_NODES, default: countOfNames(system) ?? DESCRIBED_NODES.default },
+    nodes: { ...NODE_COUNT_LIMITS, default: countOfNames(system) ?? NODE_COUNT_LIMITS.default },
     bugs: {},
     options: {},
     hasInvariants: false,
@@ -105,7 +105,7 @@ function programShapeOf(system: unknown): ProgramShape {
     const hasCommand = (ownProperty(kind, 'command') ?? ownProperty(kind, 'processes')) !== undefined;
     return [
       name,
-      { nodes: { ...DESCRIBED_NODES, default: 1 }, processes: processesOf(hasCommand ? kind : system) },
+      { nodes: { ...NODE_COUNT_LIMITS, default: 1 }, processes: processesOf(hasCommand ? kind : system) },
     ];
   });
   if (kinds.length > 0) return { kinds: Object.fromEntries(kinds), needsKinds: true };

@@ -7,7 +7,7 @@
 import type { ScheduledFault } from '../../nemesis/index.ts';
 import { definitionOf, type ScheduledEntry } from '../faults/index.ts';
 import { nanoseconds } from '../fields/units.ts';
-import { momentOf, writtenMoment } from '../faults/moment-fields.ts';
+import { momentOf, toMomentFields } from '../faults/moment-fields.ts';
 
 /**
  * Normalizes a recorded fault as if it had been written to a plan and read back: rounds times to nanoseconds and orders
@@ -31,6 +31,6 @@ export function faultOf(entry: ScheduledEntry): ScheduledFault {
 }
 
 export function writtenFault({ at, until, on, effect }: ScheduledFault): ScheduledEntry {
-  const when = { at, ...(on && { on: writtenMoment(on) }), for: nanoseconds(until - at) };
+  const when = { at, ...(on && { on: toMomentFields(on) }), for: nanoseconds(until - at) };
   return { ...when, ...definitionOf(effect.fault).toScheduled(effect) } as ScheduledEntry;
 }

@@ -325,4 +325,4 @@ export const planSchema = fields({
 
 /** A plan that passed schema validation but has not been checked against the catalogue. */
 export type WellFormed = z.output<typeof planSchema>;
-export type WellFormedExploration = z.output<typeof exploreSchema>;
+export type SchemaValidExploration = z.output<typeof exploreSchema>;

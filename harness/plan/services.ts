@@ -9,7 +9,7 @@ import { composeFields } from '../programs/container-fields.ts';
 import { isMapping } from './paths.ts';
 import { entriesOf } from './placeholders.ts';
 
-export interface WithServices {
+export interface ServiceExpansion {
   readonly data: unknown;
   /** If there are any, the plan's other fields cannot be checked against the services. */
   readonly mistakes: readonly Diagnostic[];
@@ -17,7 +17,7 @@ export interface WithServices {
 }
 
 /** `data` is a raw plan whose paths are absolute. */
-export function withServices(data: unknown, { isForReading }: Catalogue): WithServices {
+export function withServices(data: unknown, { isForReading }: Catalogue): ServiceExpansion {
   const system = ownProperty(data, 'system');
   const unchanged = { data, mistakes: [], notes: [] };
   if (!isMapping(system) || isForReading === true) return unchanged;
@@ -41,7 +41,7 @@ export function withServices(data: unknown, { isForReading }: Catalogue): WithSe
   if (given !== undefined && !isMapping(given)) return { ...unchanged, mistakes };
   const kinds = services.map((service) => [
     service.kind,
-    withNames(service, ownProperty(given, service.kind) ?? {}),
+    withDefaultNodeNames(service, ownProperty(given, service.kind) ?? {}),
   ]);
   return {
     data: { ...(data as object), system: { ...system, kinds: Object.fromEntries(kinds) } },
@@ -51,7 +51,7 @@ export function withServices(data: unknown, { isForReading }: Catalogue): WithSe
 }
 
 /** A single node has the name of its service. Replicas are numbered as Compose numbers them. */
-function withNames({ kind, replicas }: Service, fields: unknown): unknown {
+function withDefaultNodeNames({ kind, replicas }: Service, fields: unknown): unknown {
   if (!isMapping(fields) || fields['names'] !== undefined) return fields;
   const { nodes } = fields;
   const length = typeof nodes === 'number' && nodes >= 1 ? Math.min(nodes, MAX_NODES) : replicas;

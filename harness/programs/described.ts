@@ -9,7 +9,7 @@ import { extendedSystem, type PlanProgramFields } from './extended.ts';
 import { expandTemplate } from './template-vars.ts';
 import { expandCommand } from './node-templates.ts';
 
-export const DESCRIBED_NODES = { default: 3, min: 1, max: 250 };
+export const NODE_COUNT_LIMITS = { default: 3, min: 1, max: 250 };
 /** Matches shells, whose versions are not worth recording. */
 const SHELL_NAME = /^(env|(ba|da|z)?sh)$/;
 /** Interpreters, which run the user's code but are not part of a release of that code. */
@@ -30,7 +30,7 @@ export function describedSystem(
     kind,
     {
       ...commandsOf(fieldsOfKind(described, kind)),
-      nodes: { ...DESCRIBED_NODES, default: 1 },
+      nodes: { ...NODE_COUNT_LIMITS, default: 1 },
       after: [after].flat(),
     },
   ]);
@@ -44,7 +44,7 @@ export function describedSystem(
         : `a program of your own: ${[...imagesOf(described), ...commands.map((words) => words.join(' '))].join('; ')}`,
     roles: [leader],
     leaderRole: leader,
-    nodes: DESCRIBED_NODES,
+    nodes: NODE_COUNT_LIMITS,
     operations: [],
     bugs: {},
     options: {},

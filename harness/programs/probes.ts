@@ -12,7 +12,7 @@ import type { Probe } from './probe-fields.ts';
 /** Probe timeout in ms, generous for slow machines. */
 const TIMEOUT = 3000;
 /** A text response has no defined end, so it counts as complete after this many ms of silence. */
-const SILENCE_MS = 100;
+const RESPONSE_IDLE_TIMEOUT_MS = 100;
 const MAX_TEXT_LENGTH = 1024 * 1024;
 
 /** The node that a probe asks. */
@@ -93,7 +93,7 @@ function sendAndRead(address: Address, text: string, awaited: RegExp, timeout: n
       answer += chunk;
       clearTimeout(silence);
       if (answer.length > MAX_TEXT_LENGTH) finish();
-      else if (awaited.test(answer)) silence = setTimeout(finish, SILENCE_MS);
+      else if (awaited.test(answer)) silence = setTimeout(finish, RESPONSE_IDLE_TIMEOUT_MS);
     });
     socket.on('error', finish).on('end', finish);
   });

@@ -2,7 +2,7 @@
 import { nodeNames, loadCatalogue, stringifyPlan, type Plan } from '../plan/index.ts';
 import { runPlan } from '../runner/run.ts';
 import { recordShrunk } from '../shrink/record.ts';
-import { FINDING_LIMITS, shrinkRun } from '../shrink/shrink.ts';
+import { FINDING_SHRINK_LIMITS, shrinkRun } from '../shrink/shrink.ts';
 import { RunFolder } from '../store/run-folder.ts';
 import { trialOf } from '../trial/index.ts';
 import { packFolder } from './packed-folder.ts';
@@ -29,7 +29,7 @@ export default async function recordOrShrink(
   const catalogue = await loadCatalogue([{ text: stringifyPlan(plan), file: 'plan.yaml' }]);
   const shrunk = await shrinkRun(plan, {
     catalogue,
-    budget: FINDING_LIMITS.budget[trialOf(plan).cost],
+    budget: FINDING_SHRINK_LIMITS.budget[trialOf(plan).cost],
     signal,
     keep: { out, reproduce },
   });
@@ -39,7 +39,7 @@ export default async function recordOrShrink(
     reproduce,
     signal,
     catalogue,
-    confirmations: FINDING_LIMITS.confirmations,
+    confirmations: FINDING_SHRINK_LIMITS.confirmations,
   });
   if (trialOf(plan).cost === 'processes') new RunFolder(folder).dropData(nodeNames(plan));
   return { folder: packFolder(folder), plan: packedPlan(shrunk.smallest.plan) };

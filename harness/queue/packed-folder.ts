@@ -16,7 +16,7 @@ export interface PackedFolder {
 /** Limit on the total packed size in bytes. Redis stores every failing run until it is fetched. */
 const MAX_PACKED_BYTES = 16 * 2 ** 20;
 /** Size limit per file in bytes. Packing a larger file would block the worker's heartbeat. */
-const MAX_FILE = 256 * 2 ** 20;
+const MAX_FILE_BYTES = 256 * 2 ** 20;
 
 /** Maximum number of omitted files to name. */
 const MAX_NAMED_FILES = 5;
@@ -34,7 +34,7 @@ export function packFolder(folder: string, room = MAX_PACKED_BYTES): PackedFolde
   for (const { path, size } of paths) {
     const name = path.slice(folder.length + 1).replaceAll(sep, '/');
     // A file that is already compressed gets no smaller.
-    const isTooLarge = size > (path.endsWith('.gz') ? free : MAX_FILE);
+    const isTooLarge = size > (path.endsWith('.gz') ? free : MAX_FILE_BYTES);
     const packed = isTooLarge ? undefined : gzipSync(readFileSync(path)).toString('base64');
     if (packed === undefined || packed.length > free) left[name] = size;
     else {
@@ -62,6 +62,6 @@ export function unpackFolder({ files }: PackedFolder, folder: string): void {
     if (!path.startsWith(resolve(folder) + sep))
       throw new Error(`refusing to write a file of a run to ${name}`);
     makeFolder(dirname(path));
-    writeFileSync(path, gunzipSync(Buffer.from(packed, 'base64'), { maxOutputLength: MAX_FILE }));
+    writeFileSync(path, gunzipSync(Buffer.from(packed, 'base64'), { maxOutputLength: MAX_FILE_BYTES }));
   }
 }

@@ -38,9 +38,9 @@ export interface QueueClientOptions {
 /** Polling interval for finished jobs, far shorter than a batch takes. */
 const POLL_INTERVAL_MS = 50;
 /** Interval at which to verify that a pending job still exists. */
-const ASK_MS = 5000;
+const JOB_CHECK_INTERVAL_MS = 5000;
 /** How long to retry adding a job while the server is full or busy. */
-const FULL_MS = 15_000;
+const ADD_RETRY_TIMEOUT_MS = 15_000;
 
 type JobOutcome = Result | Error | { readonly kind: 'aborted' };
 
@@ -196,7 +196,7 @@ export class QueueClient implements SeedRunner {
         return;
       } catch (error) {
         const isFull = /OOM|MISCONF|LOADING|BUSY/.test(String(error));
-        if (!isFull || performance.now() - begin > FULL_MS) return this.#failAll(error);
+        if (!isFull || performance.now() - begin > ADD_RETRY_TIMEOUT_MS) return this.#failAll(error);
         await sleepUnlessAborted(1000, this.#endController.signal);
       }
     }
@@ -254,7 +254,7 @@ export class QueueClient implements SeedRunner {
   async #resubmitLostJobs(): Promise<void> {
     const now = performance.now();
     for (const [id, out] of this.#outstandingJobs) {
-      if (now - out.lastCheckedAt < ASK_MS) continue;
+      if (now - out.lastCheckedAt < JOB_CHECK_INTERVAL_MS) continue;
       out.lastCheckedAt = now;
       if ((await this.#queue.getJobState(id)) === 'unknown' && this.#outstandingJobs.has(id))
         await this.#add(id, out.work, out.isUrgent);

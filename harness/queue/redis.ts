@@ -40,7 +40,7 @@ export interface ServerOptions {
 
 /** Number of attempts for the first connection. Kept low, because the address may be mistyped. */
 const CONNECT_ATTEMPTS = 3;
-const CONNECT_MS = 5000;
+const CONNECT_TIMEOUT_MS = 5000;
 const FIRST_RESPONSE_MS = 20_000;
 const MAX_RETRY_DELAY_MS = 2000;
 
@@ -53,7 +53,7 @@ export async function openServer(url: string, options: ServerOptions = {}): Prom
   let lastError: unknown;
   const client = new redis.Redis(url, {
     lazyConnect: true,
-    connectTimeout: CONNECT_MS,
+    connectTimeout: CONNECT_TIMEOUT_MS,
     // Keep this timeout short, because an unresponsive server never acknowledges a disconnect.
     disconnectTimeout: 200,
     maxRetriesPerRequest: null,
@@ -74,7 +74,7 @@ export async function openServer(url: string, options: ServerOptions = {}): Prom
     // A server without TLS treats the handshake as the start of a command, and waits for the rest.
     if (client.options.tls && String(lastError).includes('ETIMEDOUT'))
       throw new QueueUnusable(
-        `Redis at ${shown}: no TLS handshake within ${CONNECT_MS / 1000} s; use redis:// instead of rediss:// if the server has no TLS, or check for a firewall`,
+        `Redis at ${shown}: no TLS handshake within ${CONNECT_TIMEOUT_MS / 1000} s; use redis:// instead of rediss:// if the server has no TLS, or check for a firewall`,
       );
     throw new QueueUnusable(describeConnectionError(lastError ?? error, shown));
   } finally {

@@ -5,8 +5,8 @@
 import type { Redis } from 'ioredis';
 
 /** A notice expires if it is not renewed for this long. */
-const GONE_MS = 10_000;
-const RENEW_MS = 2000;
+const NOTICE_TTL_MS = 10_000;
+const RENEW_INTERVAL_MS = 2000;
 
 export type NoticeKind = 'campaigns' | 'workers';
 
@@ -25,8 +25,8 @@ export class WorkerRegistry<Notice> {
     const there = new Map<string, Notice>();
     for (const [id, text] of Object.entries(all)) {
       const { seen, notice } = JSON.parse(text) as { readonly seen: number; readonly notice: Notice };
-      if (now - seen < GONE_MS) there.set(id, notice);
-      else if (now - seen > 100 * GONE_MS) await this.#client.hdel(this.#key, id);
+      if (now - seen < NOTICE_TTL_MS) there.set(id, notice);
+      else if (now - seen > 100 * NOTICE_TTL_MS) await this.#client.hdel(this.#key, id);
     }
     return there;
   }
@@ -39,7 +39,7 @@ export class WorkerRegistry<Notice> {
       } catch {
         // The server is unreachable or full. The next queue command reports the error.
       }
-      await sleepUnlessAborted(RENEW_MS, signal);
+      await sleepUnlessAborted(RENEW_INTERVAL_MS, signal);
     }
     await this.#client.hdel(this.#key, id).catch(() => undefined);
   }

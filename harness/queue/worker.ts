@@ -58,8 +58,8 @@ export type WorkerEvent =
   | { readonly kind: 'done'; readonly seeds: number };
 
 /** A batch is reassigned if its worker does not renew the lock for this long. */
-const LOCK_MS = 10_000;
-const STALLED_MS = 3000;
+const LOCK_DURATION_MS = 10_000;
+const STALL_CHECK_INTERVAL_MS = 3000;
 /** Maximum number of times that a batch is reassigned after losing its worker. */
 const MAX_REASSIGNMENTS = 5;
 
@@ -144,8 +144,8 @@ export async function runWorker(options: WorkerOptions): Promise<void> {
         // A batch is held until its slowest seed ends, so a worker takes twice as many seeds as it has threads, and one
         // more batch to cover the round trip to Redis.
         concurrency: isCheap ? Math.ceil((2 * threads) / SEEDS_PER_BATCH) + 1 : jobs,
-        lockDuration: LOCK_MS,
-        stalledInterval: STALLED_MS,
+        lockDuration: LOCK_DURATION_MS,
+        stalledInterval: STALL_CHECK_INTERVAL_MS,
         maxStalledCount: MAX_REASSIGNMENTS,
       },
     );

@@ -85,17 +85,17 @@ function failureText({ name, failure }: TestCase): string {
 
 /** Wraps lines in a code fence longer than any run of backticks that they contain. */
 function inCodeFence(lines: readonly string[]): readonly string[] {
-  const fence = '`'.repeat(Math.max(3, 1 + longestTicks(lines.join('\n'))));
+  const fence = '`'.repeat(Math.max(3, 1 + longestBacktickRun(lines.join('\n'))));
   return [fence, ...lines.map(printableLine), fence];
 }
 
 function inlineCode(value: string): string {
-  const ticks = '`'.repeat(1 + longestTicks(value));
+  const ticks = '`'.repeat(1 + longestBacktickRun(value));
   const blank = ticks.length > 1 ? ' ' : '';
   return `${ticks}${blank}${printableLine(value)}${blank}${ticks}`;
 }
 
-function longestTicks(value: string): number {
+function longestBacktickRun(value: string): number {
   return Math.max(0, ...(value.match(/`+/g) ?? []).map(({ length }) => length));
 }
 

@@ -10,7 +10,7 @@ import type { LogLine } from './page/data.ts';
 const MAX_LINES = 200;
 const MAX_LINE_LENGTH = 400;
 /** Bounds the memory for a file without line ends. */
-const MAX_RECORD = 1024 * 1024;
+const MAX_RECORD_LENGTH = 1024 * 1024;
 
 /**
  * `from` and `until` are ms since the start of the run. `epoch` is the start of the run in Unix ms, for the logs of
@@ -44,7 +44,7 @@ export function* logLines(file: string, epoch: number): Generator<LogLine> {
   let rest = '';
   for (const chunk of readChunksSync(file)) {
     const lines = (rest + decoder.write(chunk)).split('\n');
-    rest = lines.pop()!.slice(0, MAX_RECORD);
+    rest = lines.pop()!.slice(0, MAX_RECORD_LENGTH);
     for (const line of lines) yield* parseLogLine(line, epoch);
   }
   yield* parseLogLine(rest, epoch);

@@ -5,7 +5,7 @@ interface ActiveClientHold {
   readonly clients: ReadonlySet<number>;
   readonly holdsResults: boolean;
   invoked: number;
-  delayed: number;
+  delayedResultCount: number;
 }
 
 export class ClientHolds implements Clients {
@@ -21,7 +21,12 @@ export class ClientHolds implements Clients {
   }
 
   hold(clients: readonly number[], holdsResults: boolean): ClientHold {
-    const hold: ActiveClientHold = { clients: new Set(clients), holdsResults, invoked: 0, delayed: 0 };
+    const hold: ActiveClientHold = {
+      clients: new Set(clients),
+      holdsResults,
+      invoked: 0,
+      delayedResultCount: 0,
+    };
     this.#holds.add(hold);
     this.#onChange();
     return {
@@ -31,7 +36,7 @@ export class ClientHolds implements Clients {
         this.#results.clear();
         for (const [client, deliver] of results) this.deliverWhenReleased(client, deliver);
         this.#onChange();
-        return { invoked: hold.invoked, delayed: hold.delayed };
+        return { invoked: hold.invoked, delayed: hold.delayedResultCount };
       },
     };
   }
@@ -55,7 +60,7 @@ export class ClientHolds implements Clients {
   deliverWhenReleased(client: number, deliver: () => void): void {
     for (const hold of this.#holds) {
       if (!hold.holdsResults || !hold.clients.has(client)) continue;
-      hold.delayed++;
+      hold.delayedResultCount++;
       this.#results.set(client, deliver);
       return;
     }

@@ -15,10 +15,10 @@ import {
 import { StreamChannel } from '../stream-channel.ts';
 import type { SandboxStartRequest } from './sandbox-process.ts';
 
-export type ToContainer =
+export type MessageToContainer =
   | { readonly start: SandboxStartRequest; readonly cwd: string }
   | { readonly message: unknown };
-export type FromContainer = { readonly message: unknown } | { readonly end: SandboxEnd };
+export type MessageFromContainer = { readonly message: unknown } | { readonly end: SandboxEnd };
 
 /** Variables that name files of this machine, which the container's image does not have. */
 const MACHINE_VARIABLES = /^(PATH|HOME|SHELL|LANG|LC_\w+|LD_\w+|DYLD_\w+|NODE_PATH)$/;
@@ -29,10 +29,10 @@ export function startContainedSandbox(container: OuterContainer, start: SandboxS
   const [program = '', ...args] = inOuterContainer(container, paths, [nodeExecutableFor(container), main]);
   const client = spawn(program, args, { detached: true });
   const relay = new StreamChannel(client.stdout, client.stdin);
-  const post = (message: ToContainer): void => relay.postMessage(message);
+  const post = (message: MessageToContainer): void => relay.postMessage(message);
   const channel = Object.assign(new EventEmitter(), { postMessage: (message: unknown) => post({ message }) });
   let end: SandboxEnd | undefined;
-  relay.on('message', (given: FromContainer) => {
+  relay.on('message', (given: MessageFromContainer) => {
     if ('end' in given) end = given.end;
     else channel.emit('message', given.message);
   });

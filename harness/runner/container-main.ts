@@ -7,15 +7,15 @@ import { sandboxEnvironment } from '../hosts/sandbox/enter.ts';
 import { DATA_MOUNT } from '../hosts/containers/outer-container.ts';
 import { RunFolder } from '../store/run-folder.ts';
 import { StreamChannel } from '../stream-channel.ts';
-import type { FromContainer, ToContainer } from './contained-sandbox.ts';
+import type { MessageFromContainer, MessageToContainer } from './contained-sandbox.ts';
 import { startSandbox, type SandboxStartRequest } from './sandbox-process.ts';
 
 const harnessChannel = new StreamChannel(process.stdin, process.stdout);
-const postToHarness = (message: FromContainer): void => harnessChannel.postMessage(message);
+const postToHarness = (message: MessageFromContainer): void => harnessChannel.postMessage(message);
 let sandbox: Promise<SandboxProcess> | undefined;
 let isAbandoned = false;
 
-harnessChannel.on('message', (given: ToContainer) => {
+harnessChannel.on('message', (given: MessageToContainer) => {
   if ('start' in given) sandbox = startInContainer(given.start, given.cwd);
   else
     void sandbox?.then(({ channel }) =>

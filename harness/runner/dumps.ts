@@ -1,6 +1,6 @@
 /** Decides which dumps of a finished run are worth keeping, and unwinds them. */
 import type { NodesDetails } from '../../checkers/run/nodes.ts';
-import { keepDumps, readDumps, type Dump } from '../hosts/lockstep/stacks/dump.ts';
+import { pruneDumps, readDumps, type Dump } from '../hosts/lockstep/stacks/dump.ts';
 import { readSurroundings } from '../store/surroundings.ts';
 import type { RunVerdict } from '../store/verdict.ts';
 
@@ -13,7 +13,7 @@ export function dropIrrelevantDumps(
     | NodesDetails
     | null
     | undefined;
-  keepDumps(folder, ({ cause, node, signal }) => {
+  pruneDumps(folder, ({ cause, node, signal }) => {
     if (verdict === 'valid' || cause !== 'crash') return verdict !== 'valid';
     const ends = details?.ended.filter((end) => end.node === node) ?? [];
     const isReported =

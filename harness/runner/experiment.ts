@@ -20,7 +20,7 @@ import type { Invocation, SystemTraits } from '../../systems/contract.ts';
 import { isProgram } from '../../systems/program.ts';
 import { isRead } from '../../systems/programs/kit/outcome.ts';
 import { isRealTime } from '../../checkers/transactions/levels.ts';
-import { awaitingAppends } from '../../workloads/awaited-appends.ts';
+import { withAppendVisibilityWait } from '../../workloads/awaited-appends.ts';
 import type { Workload } from '../../workloads/types.ts';
 import type { Entry, Recorder } from '../../history/recorder.ts';
 import type { Host, HostEvent } from '../hosts/host.ts';
@@ -309,7 +309,7 @@ function makeLoad(
     plan.workload,
     createRandom(seedOf(plan, 'workload', 'workload'), branching),
   );
-  const generator = retriesFinalReadsForAppends(plan) ? awaitingAppends(drawn) : drawn;
+  const generator = retriesFinalReadsForAppends(plan) ? withAppendVisibilityWait(drawn) : drawn;
   for (const { f, key, value } of operations ?? []) {
     generator.listed?.({ f, ...(key !== undefined && { key }), ...(value !== undefined && { value }) });
   }

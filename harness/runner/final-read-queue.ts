@@ -32,7 +32,7 @@ export class FinalReadQueue {
   }
 
   /** The reads that wait for a client. After the round, these are the reads that never succeeded. */
-  get due(): readonly Invocation[] {
+  get pendingReads(): readonly Invocation[] {
     return this.#dueReads;
   }
 

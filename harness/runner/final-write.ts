@@ -8,7 +8,7 @@ import type { Timeline } from '../hosts/timeline.ts';
 import type { Load } from './load.ts';
 
 /** How many operations are drawn for a client before it is assumed to have no write. */
-const MAX_DRAWS = 200;
+const MAX_GENERATE_ATTEMPTS = 200;
 /** After this many rounds in which the system declined every conditional write, the write is not attempted again. */
 const MAX_DECLINED_ROUNDS = 8;
 const MAX_PAUSE_MS = 1000;
@@ -29,7 +29,7 @@ const READ_ONLY_FUNCTIONS = [
 ];
 /** The writes that a working system accepts in any state. It may decline others, such as a `cas` or an `acquire`. */
 const UNCONDITIONAL_WRITES = ['put', 'write', 'add', 'append', 'txn', 'enqueue', 'send', 'generate', 'draw'];
-const NOT_SENT: Completion = { type: 'fail', error: 'not sent' };
+const NOT_SENT_COMPLETION: Completion = { type: 'fail', error: 'not sent' };
 
 /** The source of the final write. */
 export interface WriteSource {
@@ -93,11 +93,11 @@ function nextWrite(
   process: number,
   { generator, functions, isRead }: FinalWriteOptions,
 ): Invocation | undefined {
-  for (let draw = 0; draw < MAX_DRAWS; draw++) {
+  for (let draw = 0; draw < MAX_GENERATE_ATTEMPTS; draw++) {
     const invocation = generator.next(process);
     if (functions.has(invocation.f) && !READ_ONLY_FUNCTIONS.includes(invocation.f) && !isRead(invocation))
       return invocation;
-    generator.completed?.(invocation, NOT_SENT);
+    generator.completed?.(invocation, NOT_SENT_COMPLETION);
   }
   return undefined;
 }

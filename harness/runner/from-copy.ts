@@ -19,14 +19,14 @@ const PREPARATION_SEED = 0x9e37_79b9;
 /** A swarm needs one preparation for each size of cluster. */
 const MAX_KEPT_PREPARATIONS = 4;
 /** The time of all prepared files on a virtual clock, in seconds: after the preparation, and before any run. */
-const PREPARED_AT = EPOCH - 60;
+const PREPARED_FILE_TIME_S = EPOCH - 60;
 
 interface Preparation {
   readonly key: string;
   readonly folder: RunFolder;
   readonly ending: Promise<ExecutionResult>;
   /** The number of runs that use the folder now. */
-  users: number;
+  referenceCount: number;
 }
 
 /** The preparations that are kept for later runs, by key. The one that was used last comes last. */
@@ -65,7 +65,7 @@ export function withClusterCopy(running: RunExecutor): RunExecutor {
       return await running(plan, folder, { ...options, copy });
     } finally {
       if (!isUsable) forgetPreparation(preparation);
-      if (--preparation.users === 0 && keptPreparations.get(preparation.key) !== preparation)
+      if (--preparation.referenceCount === 0 && keptPreparations.get(preparation.key) !== preparation)
         removePreparation(preparation);
     }
   };
@@ -105,9 +105,9 @@ function preparationFor(running: RunExecutor, plan: Plan, options: RunOptions): 
   keptPreparations.set(key, preparation);
   for (const oldest of [...keptPreparations.values()].slice(0, -MAX_KEPT_PREPARATIONS)) {
     forgetPreparation(oldest);
-    if (oldest.users === 0) removePreparation(oldest);
+    if (oldest.referenceCount === 0) removePreparation(oldest);
   }
-  preparation.users++;
+  preparation.referenceCount++;
   return preparation;
 }
 
@@ -132,7 +132,7 @@ function startPreparation(
     if (hosts[plan.host].isVirtual && existsSync(folder.nodes)) setTimes(folder.nodes);
     return result;
   });
-  return { key, folder, ending, users: 0 };
+  return { key, folder, ending, referenceCount: 0 };
 }
 
 /** Replaces the real times of the files, which would differ between two preparations. */
@@ -140,7 +140,7 @@ function setTimes(folder: string): void {
   for (const entry of readdirSync(folder, { withFileTypes: true })) {
     const path = join(folder, entry.name);
     if (entry.isDirectory()) setTimes(path);
-    lutimesSync(path, PREPARED_AT, PREPARED_AT);
+    lutimesSync(path, PREPARED_FILE_TIME_S, PREPARED_FILE_TIME_S);
   }
 }
 

@@ -15,9 +15,9 @@ import type { IdleClient, NextOperation, OperationSource } from './source.ts';
 
 const MAX_LAG_MS = 100;
 /** Size of a batch of operations whose start times are scattered over the batch's interval. */
-const SCATTER_BATCH = 4;
+const JITTER_BATCH_SIZE = 4;
 /** Number of possible start times in each operation's share of that interval. */
-const SCATTER_POSITIONS = 1000;
+const JITTER_SLOTS_PER_OPERATION = 1000;
 
 export class GeneratedSource implements OperationSource {
   readonly #generator: Generator;
@@ -61,13 +61,13 @@ export class GeneratedSource implements OperationSource {
     const scatter = this.#jitterRandom;
     if (scatter === undefined) return this.#startedCount;
     if (this.#batchOffsets.length === 0)
-      this.#batchOffsets = Array.from({ length: SCATTER_BATCH }, () =>
-        scatter.int(SCATTER_BATCH * SCATTER_POSITIONS),
+      this.#batchOffsets = Array.from({ length: JITTER_BATCH_SIZE }, () =>
+        scatter.int(JITTER_BATCH_SIZE * JITTER_SLOTS_PER_OPERATION),
       ).sort((a, b) => b - a);
     return (
       this.#startedCount -
-      (SCATTER_BATCH - this.#batchOffsets.length) +
-      this.#batchOffsets.at(-1)! / SCATTER_POSITIONS
+      (JITTER_BATCH_SIZE - this.#batchOffsets.length) +
+      this.#batchOffsets.at(-1)! / JITTER_SLOTS_PER_OPERATION
     );
   }
 

@@ -5,13 +5,13 @@ import { escapeControls } from '../words/escape.ts';
 /** Flush threshold in characters, small enough to stay in the CPU cache. */
 const FLUSH_CHARS = 64 * 1024;
 /** Maximum UTF-8 bytes per UTF-16 code unit. */
-const MAX_BYTES_PER_UNIT = 3;
+const MAX_BYTES_PER_CODE_UNIT = 3;
 
 export class LineFile {
   readonly #fd: number;
   readonly #limit: number;
   readonly #onError: (error: unknown) => void;
-  readonly #bytes = Buffer.allocUnsafeSlow(2 * FLUSH_CHARS * MAX_BYTES_PER_UNIT);
+  readonly #bytes = Buffer.allocUnsafeSlow(2 * FLUSH_CHARS * MAX_BYTES_PER_CODE_UNIT);
   #pending = '';
   #size = 0;
 
@@ -37,7 +37,7 @@ export class LineFile {
   #flush(): void {
     const text = this.#pending;
     this.#pending = '';
-    const isShort = text.length * MAX_BYTES_PER_UNIT <= this.#bytes.length;
+    const isShort = text.length * MAX_BYTES_PER_CODE_UNIT <= this.#bytes.length;
     const bytes = isShort ? this.#bytes.subarray(0, this.#bytes.write(text)) : Buffer.from(text);
     try {
       for (let at = 0; at < bytes.length;) at += writeSync(this.#fd, bytes, at);

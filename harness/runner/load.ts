@@ -89,7 +89,7 @@ export class Load {
     this.#finalReads.begin(reads, timeout, limit);
     this.#pump();
     await this.#allIdle();
-    return this.#finalReads.due;
+    return this.#finalReads.pendingReads;
   }
 
   /** The current process of each client. */

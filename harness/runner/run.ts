@@ -22,7 +22,7 @@ import { dropIrrelevantDumps, unwindRun } from './dumps.ts';
 import { recordInputs } from './inputs.ts';
 import type { ExecutionResult, RunExecutor, RunOptions } from './executor.ts';
 import type { SeenViolation } from '../judge/online-protocol.ts';
-import { REFUSED_CALL } from '../hosts/lockstep/protocol.ts';
+import { REFUSED_CALL_MESSAGE } from '../hosts/lockstep/protocol.ts';
 import { recordProject } from './surroundings.ts';
 import { withStatements } from './statement-log.ts';
 
@@ -71,7 +71,7 @@ export async function runPlan(plan: Plan, options: RunOptions): Promise<RunOutco
   const checked = await judge(folder.history, {
     ...planJudgeOptions(plan, system, await workloadNamed(plan.workload)),
     ...(invariants && { invariants }),
-    wasCallRefused: abandoned?.includes(REFUSED_CALL) === true,
+    wasCallRefused: abandoned?.includes(REFUSED_CALL_MESSAGE) === true,
   });
   const {
     torn: _,

@@ -3,7 +3,7 @@ import { spawn } from 'node:child_process';
 import { fileURLToPath } from 'node:url';
 import { builtModule } from '../built.ts';
 import type { SandboxProcess, SandboxRun } from '../hosts/definition.ts';
-import { LIFELINE_FD, SANDBOX_STDIO } from '../hosts/sandbox/enter.ts';
+import { PARENT_PIPE_FD, SANDBOX_STDIO } from '../hosts/sandbox/enter.ts';
 import type { Plan } from '../plan/index.ts';
 import { sandboxStartOf } from './sandbox-run-of.ts';
 
@@ -35,6 +35,6 @@ export async function startSandbox({ plan, run, env }: SandboxStartRequest): Pro
     channel: child,
     output: [child.stdout, child.stderr].filter((stream) => stream !== null),
     ended: exit.then((how) => ({ how, abandoned: undefined })),
-    kill: () => void child.stdio[LIFELINE_FD]?.destroy(),
+    kill: () => void child.stdio[PARENT_PIPE_FD]?.destroy(),
   };
 }

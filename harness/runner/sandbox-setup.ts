@@ -12,7 +12,7 @@ import {
   containerImageCache,
   type OuterContainer,
 } from '../hosts/containers/outer-container.ts';
-import { sandboxPlace } from '../hosts/containers/place.ts';
+import { resolveSandboxRuntime } from '../hosts/containers/place.ts';
 import { planTopology, type Plan } from '../plan/index.ts';
 import { hasImages, imagesOf } from '../programs/container-fields.ts';
 import type { RunOptions } from './executor.ts';
@@ -31,7 +31,7 @@ export async function setUpSandbox(plan: Plan, options: Options): Promise<Sandbo
   if (hosts[plan.host].runsImages !== true) return { plan, container: undefined };
   const notice = (text: string): void => options.onEvent({ kind: 'notice', text });
   const needs = { hasImages: hasImages(plan.system.described ?? plan.system.extension) };
-  const place = await sandboxPlace(needs);
+  const place = await resolveSandboxRuntime(needs);
   if (place.kind === 'none') throw new SetupError(`host ${plan.host} is not available: ${place.why}`);
   const container = place.kind === 'container' ? place.container : undefined;
   if (place.kind === 'container') {

@@ -7,7 +7,7 @@ import { createRedactor, secretsInLogs, createStreamRedactor } from '../hosts/at
 import type { SandboxProcess } from '../hosts/definition.ts';
 import { sandboxEnvironment } from '../hosts/sandbox/enter.ts';
 import { withoutRedirectingVariables } from '../hosts/sandbox/environment.ts';
-import { MAX_OUTPUT } from '../hosts/os/output-limit.ts';
+import { MAX_OUTPUT_BYTES } from '../hosts/os/output-limit.ts';
 import { executionOf } from '../hosts/execution.ts';
 import { hosts } from '../hosts/registry.ts';
 import { SetupError } from '../hosts/prepare.ts';
@@ -27,7 +27,7 @@ import { setUpSandbox } from './sandbox-setup.ts';
 import { recordSurroundings } from './surroundings.ts';
 
 /** How many characters of the sandbox's output are kept to explain a crash. */
-const OUTPUT_TAIL = 20_000;
+const OUTPUT_TAIL_CHARS = 20_000;
 /** Time in ms for the sandbox to exit after an interrupt. Needed if a client module is stuck in an endless loop. */
 const END_TIMEOUT = 15_000;
 
@@ -151,10 +151,13 @@ function captureOutput(
     const redact = newRedactor();
     stream.setEncoding('utf8').on('data', (text: string) => {
       const chunk = redact(text);
-      tail = (tail + chunk).slice(-OUTPUT_TAIL);
-      if (size > MAX_OUTPUT) return;
+      tail = (tail + chunk).slice(-OUTPUT_TAIL_CHARS);
+      if (size > MAX_OUTPUT_BYTES) return;
       size += Buffer.byteLength(chunk);
-      appendFileSync(file, size > MAX_OUTPUT ? '\n[faultline: output beyond 64 MiB is not kept]\n' : chunk);
+      appendFileSync(
+        file,
+        size > MAX_OUTPUT_BYTES ? '\n[faultline: output beyond 64 MiB is not kept]\n' : chunk,
+      );
     });
   }
   return () => tail.split('\n');

@@ -1,6 +1,6 @@
 /** The failed assertions that a program reported through an Antithesis SDK. */
 import { Assertions, type AssertionsDetails } from '../../checkers/run/assertions.ts';
-import { kindOfQuote } from '../../checkers/run/log-template.ts';
+import { anomalyKindFromOutput } from '../../checkers/run/log-template.ts';
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { ASSERTIONS_FILE } from '../hosts/lockstep/protocol.ts';
@@ -12,7 +12,7 @@ export function assertionFindings(lines: Iterable<string>): readonly SeedFinding
   const { details } = new Assertions([{ node: '', file: ASSERTIONS_FILE, lines }]).finish();
   return (details as AssertionsDetails).failed.map(({ message, location }) => ({
     checker: 'assertions',
-    kind: kindOfQuote(`an assertion failed: ${message}`),
+    kind: anomalyKindFromOutput(`an assertion failed: ${message}`),
     summary: `an assertion failed: ${message}`,
     ...(location !== null && { place: location }),
   }));

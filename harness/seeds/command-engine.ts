@@ -9,7 +9,7 @@ import { outcomeOf, type CommandOutcome } from './command-findings.ts';
 import { CoreQuota } from './core-quota.ts';
 import type { Engine, RunSettings, SeedRun } from './engine.ts';
 import { saveCommand } from './saved-command.ts';
-import type { HoldsDropped } from './sound-run.ts';
+import type { HoldDropReason } from './sound-run.ts';
 import { tracedRuns, type TracedOptions, type TracedRuns } from './traced-runs.ts';
 
 export interface CommandRun extends Omit<SeedRun, keyof CommandOutcome>, CommandOutcome {
@@ -22,7 +22,7 @@ export interface CommandRun extends Omit<SeedRun, keyof CommandOutcome>, Command
   /** How many times a thread was held. */
   readonly holds: number;
   /** Set if the result is that of a run without holds. */
-  readonly holdsDropped?: HoldsDropped;
+  readonly holdsDropped?: HoldDropReason;
 }
 
 export interface CommandEngine extends Engine<CommandRun> {
@@ -68,7 +68,7 @@ export function commandEngine(
         };
         rmSync(kept, { recursive: true, force: true });
         if (run.status === 'passed') return run;
-        if (!cores.admits(run)) dropCores(folder);
+        if (!cores.shouldKeepCoreFiles(run)) dropCores(folder);
         saveCommand(folder, { argv, seed, settings });
         runs.surroundings.save(folder, join(realpathSync(parent), basename(kept)));
         renameSync(folder, kept);

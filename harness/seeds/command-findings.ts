@@ -2,7 +2,7 @@
 import { stripVTControlCharacters } from 'node:util';
 import { crashReportsIn, type CrashReport } from '../../checkers/run/crash-reports.ts';
 import { formatLogLine } from '../../checkers/run/log-lines.ts';
-import { kindOfQuote } from '../../checkers/run/log-template.ts';
+import { anomalyKindFromOutput } from '../../checkers/run/log-template.ts';
 import type { TracerEnd } from '../hosts/lockstep/protocol.ts';
 import { readLogLines } from '../judge/logs.ts';
 import { milliseconds } from '../words/text.ts';
@@ -110,7 +110,10 @@ function failureFindings(end: TracerEnd, timeout: number, output: OutputLines): 
         : undefined;
   const exit = {
     checker: 'exit',
-    kind: cause === undefined ? summary : `${summary}: ${isFatal ? crash.template : kindOfQuote(cause)}`,
+    kind:
+      cause === undefined
+        ? summary
+        : `${summary}: ${isFatal ? crash.template : anomalyKindFromOutput(cause)}`,
     summary: cause === undefined ? summary : `${summary}: ${cause}`,
   };
   return [...tests, exit, ...crashes.slice(0, isFatal ? -1 : undefined).map(crashFinding)];
@@ -125,7 +128,7 @@ function testFinding({ name, cause }: FailedTest): SeedFinding {
 /** Returns the system calls that the threads of a deadlock wait in. Their number and order vary between seeds. */
 function deadlockedCalls(reason: string): string {
   const calls = [...reason.matchAll(/ in (\w+)(?:,|$)/g)].map(([, call]) => call!);
-  return calls.length === 0 ? kindOfQuote(reason) : [...new Set(calls)].sort().join(', ');
+  return calls.length === 0 ? anomalyKindFromOutput(reason) : [...new Set(calls)].sort().join(', ');
 }
 
 interface NumberedLine {

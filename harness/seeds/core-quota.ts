@@ -3,17 +3,17 @@ import { signatureOf } from '../findings/finding.ts';
 import type { SeedRun } from './engine.ts';
 
 /** This many failing seeds keep their core files in any case. */
-const SEEDS_WITH_CORES = 10;
+const SEEDS_KEEPING_CORE_FILES = 10;
 
 export class CoreQuota {
   readonly #lowestSeeds = new Map<string, number>();
   #count = 0;
 
   /** Call for each seed that did not pass. The lowest seed of a finding is always admitted, because it is the one shown. */
-  admits({ seed, status, findings }: SeedRun): boolean {
+  shouldKeepCoreFiles({ seed, status, findings }: SeedRun): boolean {
     const keys = [status, ...findings.map(signatureOf)];
     const lowered = keys.filter((key) => seed < (this.#lowestSeeds.get(key) ?? Infinity));
     for (const key of lowered) this.#lowestSeeds.set(key, seed);
-    return this.#count++ < SEEDS_WITH_CORES || lowered.length > 0;
+    return this.#count++ < SEEDS_KEEPING_CORE_FILES || lowered.length > 0;
   }
 }

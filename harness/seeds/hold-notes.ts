@@ -2,10 +2,10 @@
 import { unmatchedText } from '../hosts/lockstep/holds/hold-text.ts';
 import type { HoldOptions, HoldSummary } from '../hosts/lockstep/holds/hold.ts';
 import { plural } from '../words/text.ts';
-import { DROP_REASONS, type HoldsDropped } from './sound-run.ts';
+import { DROP_REASONS, type HoldDropReason } from './sound-run.ts';
 
 export class HoldNotes {
-  readonly #droppedCounts = new Map<HoldsDropped, number>();
+  readonly #droppedCounts = new Map<HoldDropReason, number>();
   readonly #compilers = new Set<string>();
   readonly #hasHoldList: boolean;
   #unmatchedNames: readonly string[] | undefined;
@@ -15,7 +15,7 @@ export class HoldNotes {
     this.#hasHoldList = (options?.list?.length ?? 0) > 0;
   }
 
-  add(summary: HoldSummary | undefined, dropped: HoldsDropped | undefined): void {
+  add(summary: HoldSummary | undefined, dropped: HoldDropReason | undefined): void {
     if (dropped !== undefined) this.#droppedCounts.set(dropped, (this.#droppedCounts.get(dropped) ?? 0) + 1);
     for (const compiler of summary?.compilers ?? []) this.#compilers.add(compiler);
     this.#hasHeld ||= (summary?.count ?? 0) > 0 || dropped !== undefined;

@@ -3,9 +3,9 @@ import type { HoldOptions } from '../hosts/lockstep/holds/hold.ts';
 import type { TracerSummary } from '../hosts/lockstep/protocol.ts';
 
 /** Why the result of a seed is that of a run without holds. */
-export type HoldsDropped = 'notices breakpoints' | 'spins';
+export type HoldDropReason = 'notices breakpoints' | 'spins';
 
-export const DROP_REASONS: Readonly<Record<HoldsDropped, string>> = {
+export const DROP_REASONS: Readonly<Record<HoldDropReason, string>> = {
   'notices breakpoints': 'the program notices breakpoints, as when it reads its own code or handles SIGTRAP',
   spins: 'a thread waited for a held thread in a loop that the scheduler cannot interrupt',
 };
@@ -13,10 +13,10 @@ export const DROP_REASONS: Readonly<Record<HoldsDropped, string>> = {
 const hasPassed = ({ end }: TracerSummary): boolean => end.kind === 'exited' && end.code === 0;
 
 /** `run` runs the seed once. The result is that of one of its calls. */
-export async function soundRun<Run extends TracerSummary>(
+export async function runWithHoldFallback<Run extends TracerSummary>(
   holds: HoldOptions | undefined,
   run: (holds: HoldOptions | undefined) => Promise<Run>,
-): Promise<{ readonly run: Run; readonly dropped?: HoldsDropped }> {
+): Promise<{ readonly run: Run; readonly dropped?: HoldDropReason }> {
   let held = await run(holds && { ...holds, slowsLoops: true });
   // A slow loop may have caused a timeout, so only a seed that passes may save the time.
   if (!hasPassed(held) && held.holds?.hasSlowedLoops === true) held = await run(holds);

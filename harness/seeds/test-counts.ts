@@ -50,7 +50,7 @@ const SUMMARY_FORMATS: readonly SummaryFormat[] = [
 
 const GO_RESULT = /--- (PASS|SKIP): (\S+) \(/;
 /** A Go benchmark or fuzz target, which can run although no test does. */
-const GO_OTHER = /^(?:Benchmark\S+\s+\d+\s|fuzz: elapsed)/;
+const GO_BENCHMARK_OR_FUZZ = /^(?:Benchmark\S+\s+\d+\s|fuzz: elapsed)/;
 const UNITTEST_TOTAL = /^Ran (\d+) tests? in /;
 const UNITTEST_RESULT = /^OK(?: \(.*?(?:skipped=(\d+).*)?\))?$/;
 /** unittest counts skipped classes and subtests as skips but not as tests, so its totals can hide a test that passed. */
@@ -75,7 +75,7 @@ export function parseTestCounts(output: Iterable<string>): TestCounts | undefine
       if (goPassed !== undefined && name.startsWith(`${goPassed}/`)) add({ passed: -1 });
       goPassed = result === 'PASS' ? name : undefined;
       add(result === 'PASS' ? { passed: 1 } : { skipped: 1 });
-    } else if (GO_OTHER.test(line)) add({ passed: 1 });
+    } else if (GO_BENCHMARK_OR_FUZZ.test(line)) add({ passed: 1 });
     else if ((match = UNITTEST_TOTAL.exec(line))) unittest = Number(match[1]);
     else if (unittest !== undefined && (match = UNITTEST_RESULT.exec(line))) {
       const skipped = Number(match[1] ?? 0);

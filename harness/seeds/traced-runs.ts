@@ -12,7 +12,7 @@ import type { RunSettings } from './engine.ts';
 import { HoldNotes } from './hold-notes.ts';
 import { holdOptionsOf } from './hold-settings.ts';
 import { followOutput, lastLines } from './output-file.ts';
-import { soundRun, type HoldsDropped } from './sound-run.ts';
+import { runWithHoldFallback, type HoldDropReason } from './sound-run.ts';
 
 /** Only `replay --nearby` gives a seed branches. */
 export type SeedSettings = RunSettings & Pick<CommandOptions, 'branches'>;
@@ -22,7 +22,7 @@ export interface TracedRun extends TracerSummary {
   readonly folder: string;
   readonly outputFile: string;
   /** Set if this is the seed's run without holds. */
-  readonly dropped?: HoldsDropped | undefined;
+  readonly dropped?: HoldDropReason | undefined;
 }
 
 export interface TracedOptions extends ReplaySettings {
@@ -128,7 +128,7 @@ export function tracedRuns(
       withRuns(argv, seed, signal, async (once) => {
         const first = configured && { ...configured, locates: onOutput !== undefined };
         let shown: Promise<TracedRun> | undefined;
-        const { run, dropped } = await soundRun(first, (holds) =>
+        const { run, dropped } = await runWithHoldFallback(first, (holds) =>
           shown ? once(holds, false, dumps) : (shown = once(holds, true, dumps)),
         );
         notes.add(run.holds, dropped);

@@ -6,11 +6,11 @@ import { ddmin } from './ddmin.ts';
 export type HoldTrial = (holds: readonly Hold[]) => Promise<readonly Hold[] | undefined>;
 
 /** How many of the last holds are tried alone. */
-const HOLDS_TRIED_ALONE = 6;
+const MAX_SINGLE_HOLD_TRIALS = 6;
 /** How many passes of one site are tried. */
 const MAX_SITE_PASSES = 48;
 /** Above this many holds, other passes of their sites are tried. */
-const FEW_HOLDS = 3;
+const SITE_SEARCH_HOLD_THRESHOLD = 3;
 /** Holds are not shortened below this, in ms. */
 const MIN_HOLD_MS = 0.05;
 
@@ -23,7 +23,7 @@ export async function fewestHolds(holds: readonly Hold[], trial: HoldTrial): Pro
     return known.get(key);
   };
   const fewer = await removeHolds(holds, attempt);
-  const moved = fewer.length > FEW_HOLDS ? await moveToOneSite(fewer, attempt) : undefined;
+  const moved = fewer.length > SITE_SEARCH_HOLD_THRESHOLD ? await moveToOneSite(fewer, attempt) : undefined;
   // Shorter holds disturb each other less, so more of them may have become removable.
   return removeHolds(await shortenHolds(moved ?? fewer, attempt), attempt);
 }
@@ -31,7 +31,7 @@ export async function fewestHolds(holds: readonly Hold[], trial: HoldTrial): Pro
 async function removeHolds(holds: readonly Hold[], attempt: HoldTrial): Promise<readonly Hold[]> {
   if (holds.length === 0 || (await attempt([])) !== undefined) return [];
   // A failure often follows its cause at once.
-  for (const hold of holds.slice(-HOLDS_TRIED_ALONE).toReversed())
+  for (const hold of holds.slice(-MAX_SINGLE_HOLD_TRIALS).toReversed())
     if ((await attempt([hold])) !== undefined) return [hold];
   return ddmin(holds, async (kept) => (await attempt(kept)) !== undefined);
 }
@@ -62,7 +62,7 @@ async function moveToOneSite(
       for (const single of variants.flat()) if ((await attempt([single])) !== undefined) return [single];
       const fewer = await removeHolds(held, attempt);
       if (fewer.length < (best ?? holds).length) best = fewer;
-      if (fewer.length <= FEW_HOLDS) return best;
+      if (fewer.length <= SITE_SEARCH_HOLD_THRESHOLD) return best;
     }
   }
   return best;

@@ -33,7 +33,7 @@ export interface ShrinkReport {
 
 export function reportOf({
   violation,
-  sought,
+  targetSignature: sought,
   start,
   minimal,
   tried,

@@ -57,7 +57,7 @@ test(
     const { rate, ops } = again.plan.workload;
     const { plan } = shrunk!.smallest;
     expect(again.plan).toEqual({ ...plan, workload: { ...plan.workload, rate, ops } });
-    expect(findingNamed(await simulate(again.plan), shrunk!.sought)).toBeDefined();
+    expect(findingNamed(await simulate(again.plan), shrunk!.targetSignature)).toBeDefined();
   },
 );
 

@@ -14,7 +14,10 @@ import { search, type SearchResult, type Progress } from './search.ts';
 import { matchingFinding, findingNamed } from './violation.ts';
 
 /** Limits for shrinking each kind of violation that an exploration finds. */
-export const FINDING_LIMITS = { budget: { thread: 60_000, processes: 120_000 }, confirmations: 3 } as const;
+export const FINDING_SHRINK_LIMITS = {
+  budget: { thread: 60_000, processes: 120_000 },
+  confirmations: 3,
+} as const;
 
 export interface ShrinkOptions {
   readonly catalogue: Catalogue;
@@ -36,7 +39,7 @@ export interface ShrinkResult extends SearchResult {
   /** The finding of the smallest plan. */
   readonly violation: Finding;
   /** The signature of the finding that was to be shrunk. It differs from that of `violation` if the finding changed. */
-  readonly sought: string;
+  readonly targetSignature: string;
   /** Wall time in ms. */
   readonly elapsed: number;
 }
@@ -93,7 +96,7 @@ export async function shrinkRun(plan: Plan, options: ShrinkOptions): Promise<Shr
       smallest: result,
       start,
       violation: shown(result.run) ?? finding,
-      sought,
+      targetSignature: sought,
       elapsed: elapsed(),
     };
   } finally {

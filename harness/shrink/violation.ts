@@ -10,7 +10,7 @@ import { findingsOf, type CheckedRun } from '../judge/findings.ts';
 import type { TrialRun } from '../trial/trial.ts';
 
 /** The kinds of linearizability violation that a value shows by itself. All others are a matter of order. */
-const WRONG_VALUE = /^(phantom|early|dirty|duplicate) /;
+const VALUE_VIOLATION_PATTERN = /^(phantom|early|dirty|duplicate) /;
 
 /** Returns the finding of a run that has the given signature, if any. */
 export function findingNamed(run: CheckedRun, signature: string): Finding | undefined {
@@ -28,7 +28,7 @@ export function matchingFinding(
 ): Finding | undefined {
   const alike = findingsOf(run).filter(({ checker }) => checker === sought.checker);
   const isOrder = ({ kind }: Pick<Finding, 'kind'>): boolean =>
-    sought.checker === 'linearizable' && !WRONG_VALUE.test(kind);
+    sought.checker === 'linearizable' && !VALUE_VIOLATION_PATTERN.test(kind);
   return (
     alike.find((finding) => isListed(finding, new Set([`${sought.checker}: ${sought.kind}`]))) ??
     (isOrder(sought) ? alike.find(isOrder) : undefined)

@@ -9,7 +9,7 @@ export interface AnomalyProbe {
   readonly anomaly: string;
   readonly about: string;
   /** True for the variant in which the transaction that sees the anomaly also writes. */
-  readonly isByWriter?: boolean;
+  readonly isObserverAlsoWriter?: boolean;
   /**
    * Each step is `SESSION SQL`, optionally followed by ` → RESULT`. The anomaly occurred if every commit succeeded and
    * every step returned its listed result.
@@ -97,7 +97,7 @@ export const ANOMALY_PROBES: readonly AnomalyProbe[] = [
   {
     anomaly: 'PMP',
     about: 'predicate-many-preceders',
-    isByWriter: true,
+    isObserverAlsoWriter: true,
     steps: [
       `T1 ${SELECT_LARGE} → no rows`,
       `T2 ${insertSql(3)}`,
@@ -126,7 +126,7 @@ export const ANOMALY_PROBES: readonly AnomalyProbe[] = [
   {
     anomaly: 'G-single',
     about: 'read skew',
-    isByWriter: true,
+    isObserverAlsoWriter: true,
     steps: [
       `T1 ${selectSql(1)} → (100)`,
       ...T2_UPDATES_BOTH,
@@ -179,10 +179,10 @@ export async function isolationTable(server: Server, signal: AbortSignal): Promi
   for (const level of server.dialect.levels) {
     const anomalies: Record<string, ProbeResult> = {};
     const scripts: LevelRow['scripts'][number][] = [];
-    for (const { anomaly, isByWriter, steps } of ANOMALY_PROBES) {
+    for (const { anomaly, isObserverAlsoWriter: isByWriter, steps } of ANOMALY_PROBES) {
       if (signal.aborted) return rows;
       const played = await playScript(server, scriptOf(server, level, steps), {
-        aborts: ({ error }) => error !== undefined,
+        shouldAbort: ({ error }) => error !== undefined,
       });
       refuseFailures(server, played);
       const occurred = played.every(
@@ -229,7 +229,8 @@ function scriptOf(
 function refuseFailures({ dialect }: Server, played: readonly PlayedStatement<ScriptStep>[]): void {
   const failed = played.find(
     ({ error, answered }) =>
-      answered === undefined || (error !== undefined && !dialect.conflicts.includes(error.split(':')[0]!)),
+      answered === undefined ||
+      (error !== undefined && !dialect.conflictErrorCodes.includes(error.split(':')[0]!)),
   );
   if (failed !== undefined)
     throw new SetupError(

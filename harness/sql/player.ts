@@ -27,7 +27,7 @@ export interface PlayOptions<Step> {
   /**
    * If this returns true for a completed statement, the statement's session rolls back and skips its remaining steps.
    */
-  readonly aborts?: (played: PlayedStatement<Step>) => boolean;
+  readonly shouldAbort?: (played: PlayedStatement<Step>) => boolean;
   /** If this returns true for a completed statement, the statement's session is closed. */
   readonly isFinished?: (played: PlayedStatement<Step>) => boolean;
 }
@@ -40,14 +40,14 @@ interface Session<Step> {
   readonly connection: Connection;
   queue: Promise<void>;
   current: MutableStatement<Step> | undefined;
-  isOver: boolean;
+  hasEnded: boolean;
 }
 
 /** Plays the script in a new, empty schema. Returns the statements that were sent, in the script's order. */
 export async function playScript<Step extends ScriptStep>(
   server: Server,
   steps: readonly Step[],
-  { aborts, isFinished }: PlayOptions<Step> = {},
+  { shouldAbort: aborts, isFinished }: PlayOptions<Step> = {},
 ): Promise<readonly PlayedStatement<Step>[]> {
   const { dialect } = server;
   const { scripts } = dialect.catalogue;
@@ -66,16 +66,16 @@ export async function playScript<Step extends ScriptStep>(
     try {
       Object.assign(entry, answerOf(await session.connection.query(step.text)), { answered: ++clock });
     } catch (error) {
-      if (!session.isOver) Object.assign(entry, { error: errorText(error), answered: ++clock });
+      if (!session.hasEnded) Object.assign(entry, { error: errorText(error), answered: ++clock });
     }
     session.current = undefined;
     return entry;
   }
 
   async function perform(session: Session<Step>, step: Step, log: MutableStatement<Step>[]): Promise<void> {
-    if (session.isOver) return;
+    if (session.hasEnded) return;
     const entry = await send(session, step, log);
-    if (session.isOver) return;
+    if (session.hasEnded) return;
     if (aborts?.(entry) === true) await send(session, { ...step, text: 'rollback' }, log);
     else if (isFinished?.(entry) !== true) return;
     close(session);
@@ -87,7 +87,7 @@ export async function playScript<Step extends ScriptStep>(
     const idle = session.queue.then(() => true);
     while ((await withTimeout(scripts.pollInterval, idle)) === undefined) {
       const { current } = session;
-      const { count } = await observer.query(session.connection.isWaiting).catch(() => ({ count: 0 }));
+      const { count } = await observer.query(session.connection.isWaitingSql).catch(() => ({ count: 0 }));
       if (current === undefined || current !== session.current) continue;
       if (count > 0 || performance.now() > deadline) return void (current.waited = true);
     }
@@ -103,7 +103,7 @@ export async function playScript<Step extends ScriptStep>(
           connection: await server.connect(),
           queue: Promise.resolve(),
           current: undefined,
-          isOver: false,
+          hasEnded: false,
         };
         sessions.set(step.session, session);
         await session.connection.query(scripts.enter);
@@ -126,6 +126,6 @@ export async function playScript<Step extends ScriptStep>(
 }
 
 function close(session: Session<unknown>): void {
-  session.isOver = true;
+  session.hasEnded = true;
   session.connection.close();
 }

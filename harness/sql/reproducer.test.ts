@@ -38,8 +38,8 @@ function toyServer(): Server {
       close: end,
       onClose: () => undefined,
       cancel: '',
-      isPresent: '',
-      isWaiting: `waiting ${id}`,
+      sessionExistsSql: '',
+      isWaitingSql: `waiting ${id}`,
     };
   };
   return { dialect: postgres, connect };

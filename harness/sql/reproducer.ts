@@ -19,7 +19,7 @@ const MAX_ORDERS = 30;
 /** Statements that some forms send after `begin`. Unlike `begin` itself, they can go without changing the transaction. */
 const PREAMBLE_STATEMENT = /^(select|savepoint|do) /;
 /** Operation numbers and times, which mean nothing in a script. */
-const RUN_DETAILS = / \(op \d+\)| at \d+\.\d+ s\b/g;
+const OP_AND_TIME_PATTERN = / \(op \d+\)| at \d+\.\d+ s\b/g;
 
 type TxnStep = readonly [f: string, key: Json, value: Json];
 
@@ -67,7 +67,7 @@ export async function findReproducer(
     if (isOver()) return false;
     tries++;
     const played = await playScript(server, steps, {
-      aborts: differsFromRecording,
+      shouldAbort: differsFromRecording,
       isFinished: (one) => hasCommitted(one) || one.text === 'rollback',
     });
     if (proveAnomaly(evidence, played) === undefined) return false;
@@ -236,5 +236,5 @@ function scriptOf(evidence: AnomalyEvidence, played: readonly PlayedStatement<Re
       ? { text: one.text }
       : { ...withResult(one), session: `T${owners.indexOf(owner) + 1}` };
   });
-  return { script, sentences: sentences.map((sentence) => sentence.replaceAll(RUN_DETAILS, '')) };
+  return { script, sentences: sentences.map((sentence) => sentence.replaceAll(OP_AND_TIME_PATTERN, '')) };
 }

@@ -18,8 +18,8 @@ const RESULT_WORDS = /^[:\s-]*(?:expect|should|returns?\b|gives?\b|result|error\
 const ARROW_PATTERN = /[→⇒⟶➜]|->/;
 
 const COMMENT_START = /^(?:-+|\/\*+|#+|\/\/|[—–]+)\s*/;
-const NEAR_SESSION = /^[[(]?(?:t|tx|txn|s|session)[\s_-]?\d+/i;
-const NEAR_EXPECTATION = /^(?:[→⇒⟶➜]|=+>|>(?!>)|expect(?:s|ed)?\s*(?::|\(|\d))|^-+>/i;
+const MALFORMED_SESSION_TAG = /^[[(]?(?:t|tx|txn|s|session)[\s_-]?\d+/i;
+const MALFORMED_EXPECTATION = /^(?:[→⇒⟶➜]|=+>|>(?!>)|expect(?:s|ed)?\s*(?::|\(|\d))|^-+>/i;
 
 const TAG_HINT = 'write "-- T1" or "-- T1 → RESULT" after the statement, on its last line';
 
@@ -29,9 +29,9 @@ export function readComment(text: string, followsStatement: boolean): ParsedComm
   const [, session, rest = ''] = SESSION_TAG.exec(text) ?? [];
   if (session === undefined) {
     const body = text.replace(COMMENT_START, '');
-    if (NEAR_EXPECTATION.test(body))
+    if (MALFORMED_EXPECTATION.test(body))
       return mistake('this looks like an expected result, but names no session');
-    return followsStatement && (NEAR_SESSION.test(body) || ARROW_PATTERN.test(body))
+    return followsStatement && (MALFORMED_SESSION_TAG.test(body) || ARROW_PATTERN.test(body))
       ? mistake('this looks like the tag of a session, but is not one')
       : { kind: 'prose' };
   }

@@ -51,7 +51,7 @@ function moduleExists(path: string): boolean {
 function readRunMetadata(folder: string): RunMetadata | undefined {
   if (!isSafeFile(folder, join(folder, METADATA_FILE))) return undefined;
   try {
-    return parseAbout(JSON.parse(readFileSync(join(folder, METADATA_FILE), 'utf8')) as Json);
+    return parseRunMetadata(JSON.parse(readFileSync(join(folder, METADATA_FILE), 'utf8')) as Json);
   } catch {
     return undefined; // the file is unreadable, for example because it was truncated
   }
@@ -61,7 +61,7 @@ function readRunMetadata(folder: string): RunMetadata | undefined {
  * Parses `run.json` without zod, because every `faultline check` loads this module, and loading zod takes longer than a
  * small check.
  */
-function parseAbout(about: Json): RunMetadata | undefined {
+function parseRunMetadata(about: Json): RunMetadata | undefined {
   const format = memberOf(about, 'format');
   if (typeof format !== 'number' || !Number.isInteger(format) || format < 1) return undefined;
   const module = memberOf(about, 'module') ?? null;

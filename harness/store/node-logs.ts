@@ -1,7 +1,7 @@
 /** The log files in a node's folder. */
 import { existsSync, readdirSync, statSync } from 'node:fs';
 import { join } from 'node:path';
-import { TIMED_OUTPUT } from '../hosts/log-files.ts';
+import { TIMESTAMPED_OUTPUT_FILE } from '../hosts/log-files.ts';
 
 /** Returns the names of the nodes in a run's `nodes` folder, sorted. */
 export function listNodes(folder: string): readonly string[] {
@@ -10,6 +10,6 @@ export function listNodes(folder: string): readonly string[] {
 
 /** Returns the path of the log that has one timestamped JSON object per line. */
 export function timestampedLogPath(nodeFolder: string): string {
-  const output = join(nodeFolder, TIMED_OUTPUT);
+  const output = join(nodeFolder, TIMESTAMPED_OUTPUT_FILE);
   return existsSync(output) ? output : join(nodeFolder, 'node.log');
 }

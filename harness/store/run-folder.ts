@@ -5,7 +5,7 @@ import { SetupError } from '../hosts/prepare.ts';
 import { METADATA_FILE, rejectNewerFormat } from './about-run.ts';
 import { makeFolder } from './make-folder.ts';
 import { replaceFileAtomically, whyUnsafe } from './run-files.ts';
-import { STATEMENTS } from './statements.ts';
+import { STATEMENTS_FILE } from './statements.ts';
 
 /** The name of the message log, which is next to the history. */
 export const MESSAGES_FILE = 'messages.jsonl';
@@ -48,7 +48,7 @@ export class RunFolder {
   }
   /** What SQL clients sent for each operation. */
   get statements(): string {
-    return join(this.path, STATEMENTS);
+    return join(this.path, STATEMENTS_FILE);
   }
   /** The steps by which `shrink` derived the run's plan. */
   get shrink(): string {

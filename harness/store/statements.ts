@@ -6,7 +6,7 @@ import { z } from 'zod';
 import type { SentStatement } from '../../systems/contract.ts';
 import { isSafeFile } from './run-files.ts';
 
-export const STATEMENTS = 'statements.jsonl';
+export const STATEMENTS_FILE = 'statements.jsonl';
 
 const recordSchema = z.object({
   /** The indices of the invocation and the completion. */
@@ -43,7 +43,7 @@ export interface OpStatements {
 
 /** Returns the statements file of the run that a history belongs to, if there is one. */
 export function findStatementsFile(history: string): string | undefined {
-  const file = join(dirname(history), STATEMENTS);
+  const file = join(dirname(history), STATEMENTS_FILE);
   return isSafeFile(dirname(history), file) ? file : undefined;
 }
 

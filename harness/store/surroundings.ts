@@ -8,7 +8,7 @@ import { z } from 'zod';
 import { RESTORED_VARIABLES } from '../hosts/lockstep/environment.ts';
 import { isSafeFile, replaceFile } from './run-files.ts';
 
-const SURROUNDINGS = 'surroundings.json';
+const SURROUNDINGS_FILE = 'surroundings.json';
 
 const absolutePathSchema = z.string().regex(/^\/[^/]/);
 
@@ -38,12 +38,12 @@ export type Surroundings = z.infer<typeof schema>;
 export type RecordedProject = NonNullable<Surroundings['project']>;
 
 export function writeSurroundings(folder: string, surroundings: Surroundings): void {
-  replaceFile(join(folder, SURROUNDINGS), `${JSON.stringify(surroundings, null, 2)}\n`);
+  replaceFile(join(folder, SURROUNDINGS_FILE), `${JSON.stringify(surroundings, null, 2)}\n`);
 }
 
 /** Returns undefined if the run folder has no such file, as one of an earlier release, or if it is unreadable. */
 export function readSurroundings(folder: string): Surroundings | undefined {
-  const file = join(folder, SURROUNDINGS);
+  const file = join(folder, SURROUNDINGS_FILE);
   try {
     return isSafeFile(folder, file)
       ? schema.safeParse(JSON.parse(readFileSync(file, 'utf8'))).data

@@ -95,7 +95,7 @@ const schema = z.object({
   notes: z.array(z.string()),
 });
 
-export type Why = z.infer<typeof schema>;
+export type WhyReport = z.infer<typeof schema>;
 export type Tally = z.infer<typeof tallySchema>;
 export type WhyPoint = z.infer<typeof pointSchema>;
 export type WhyEvent = z.infer<typeof eventSchema>;
@@ -111,7 +111,7 @@ export type WhyFactor = z.infer<typeof factorSchema>;
 export function functionsByTime({
   functions,
   timeline,
-}: Why): Record<'earlier' | 'later', WhyFunctions['only']> {
+}: WhyReport): Record<'earlier' | 'later', WhyFunctions['only']> {
   const only = functions?.only ?? [];
   const isLater = ({ at = 0 }: (typeof only)[number]): boolean =>
     at > (timeline?.interval?.to.at ?? Infinity);
@@ -119,7 +119,7 @@ export function functionsByTime({
 }
 
 /** Returns undefined if `why` has not examined the run in `folder`, or if its file is damaged. */
-export function readWhy(folder: string): Why | undefined {
+export function readWhy(folder: string): WhyReport | undefined {
   const file = join(folder, WHY_FILE);
   try {
     return isSafeFile(folder, file) ? schema.parse(JSON.parse(readFileSync(file, 'utf8'))) : undefined;

@@ -13,7 +13,7 @@ import type { Trial } from './trial.ts';
 export function createCoverageTrialRunner(): Trial['run'] {
   const reached = new ReachedCode();
   return async (plan, options) => {
-    const coverage = plan.explore?.coverage === false ? undefined : reached.nextOptions();
+    const coverage = plan.explore?.coverage === false ? undefined : reached.nextCoverageOptions();
     const run = await trialOf(plan).run(plan, { ...options, coverage });
     if (run.code !== undefined && options?.signal?.aborted !== true) reached.add(run.code);
     // The file is incomplete, so it would mislead a reader of the folder.

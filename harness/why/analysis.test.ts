@@ -1,7 +1,7 @@
 /** The analysis of made-up failures whose causes are known. */
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { createRandom, subSeed } from '../../nemesis/random.ts';
-import type { Why } from '../store/why.ts';
+import type { WhyReport } from '../store/why.ts';
 import { analyze } from './analysis.ts';
 import { fewestFactors } from './reducers.ts';
 import { excessFailuresPValue } from './significance.ts';
@@ -29,7 +29,7 @@ interface FailureModel {
 
 const END_TIME = 1000;
 
-async function analyzeModel(model: FailureModel): Promise<Why> {
+async function analyzeModel(model: FailureModel): Promise<WhyReport> {
   const { chance, parts = [], partsAt = 0, disturbs = partsAt, keepsPrefix = true, isCheap = true } = model;
   const recorded: Case = { parts };
   let now = 0;
@@ -79,7 +79,7 @@ async function analyzeModel(model: FailureModel): Promise<Why> {
   return (await analyze(subject, { budget: model.runs ?? 1e9, signal: new AbortController().signal }))!;
 }
 
-const conclusionsOf = ({ factors }: Why): object =>
+const conclusionsOf = ({ factors }: WhyReport): object =>
   Object.fromEntries(factors.map((one) => [one.id, one.conclusion]));
 
 test("Fisher's exact test gives the textbook values", () => {

@@ -1,6 +1,6 @@
 /** The phases of `why`, and their shares of the time. */
 import { signatureOf } from '../findings/finding.ts';
-import type { Why, WhySpan, WhyTimeline } from '../store/why.ts';
+import type { WhyReport, WhySpan, WhyTimeline } from '../store/why.ts';
 import { milliseconds } from '../words/text.ts';
 import { FailureCurve, DivergedError } from './curve.ts';
 import { spanWithEvents } from './events.ts';
@@ -14,7 +14,7 @@ import { TimelineSearch, type Interval } from './timeline.ts';
 export async function analyze<Case extends Branchable>(
   subject: Subject<Case>,
   options: ExperimentOptions,
-): Promise<Why | undefined> {
+): Promise<WhyReport | undefined> {
   const experiments = new Experiments(subject, options);
   const { finding, isDeterministic, end } = subject;
   const original = isDeterministic ? await replayFailure(experiments) : recordedFailure(subject);
@@ -35,7 +35,7 @@ export async function analyze<Case extends Branchable>(
     }
   };
   await whileExact('finding when the failure became inevitable', 0.5, () => search.findInterval());
-  let functions: Why['functions'];
+  let functions: WhyReport['functions'];
   const compareFunctions = (share: number): Promise<void> =>
     whileExact('comparing the functions that ran', share, async () => {
       functions = await failingFunctions(experiments, original, search.interval?.from.at ?? 0);
@@ -61,7 +61,7 @@ export async function analyze<Case extends Branchable>(
     spanWithEvents(await subject.events(from.at, to.at), from.at);
   const timelineOf = async (interval: Interval | undefined): Promise<WhyTimeline> => ({
     end,
-    ...(curve.horizon < Infinity && { horizon: curve.horizon }),
+    ...(curve.failureCutoffTime < Infinity && { horizon: curve.failureCutoffTime }),
     points: [...curve.points],
     interval: interval ?? null,
     ...(interval === undefined ? { events: [], omitted: 0 } : await spanIn(interval)),
@@ -76,7 +76,7 @@ export async function analyze<Case extends Branchable>(
     ...(functions && { functions }),
     notes: [...experiments.notes],
     runs: experiments.runs,
-    undecided: experiments.undecided,
+    undecided: experiments.undecidedCount,
     elapsedMs: Math.round(experiments.elapsed),
     interrupted: options.signal.aborted,
   };

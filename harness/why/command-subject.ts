@@ -15,7 +15,7 @@ import { tracedRuns, type TracedRun, type TracedRuns } from '../seeds/traced-run
 import type { WhyEvent } from '../store/why.ts';
 import { holdEvents } from './events.ts';
 import { enteredFunctions } from './functions.ts';
-import { holdReducer, withoutLaterHolds, type HoldAccess } from './reducers.ts';
+import { holdReducer, withoutLaterHolds, type HoldListAccessors } from './reducers.ts';
 import type { Branchable, Observation, Subject } from './subject.ts';
 
 export interface RecordedCommand {
@@ -30,11 +30,11 @@ export interface CommandCase extends Branchable {
 }
 
 /** A command with at most so many steps takes a fraction of a second. */
-const CHEAP_STEPS = 3000;
+const MAX_CHEAP_COMMAND_STEPS = 3000;
 /** Looking up source lines takes time, and a longer list is not shown. */
 const MAX_LOCATED_HOLDS = 5;
 
-const HOLD_ACCESS: HoldAccess<CommandCase> = {
+const HOLD_LIST_ACCESSORS: HoldListAccessors<CommandCase> = {
   listOf: ({ holds }) => holds?.list,
   withList: (of, list) => ({ ...of, holds: { list, locates: list.length <= MAX_LOCATED_HOLDS } }),
 };
@@ -79,12 +79,12 @@ export function commandSubject({ folder, command, summary, finding }: RecordedCo
   return {
     finding,
     isDeterministic: true,
-    isCheap: summary.steps <= CHEAP_STEPS,
+    isCheap: summary.steps <= MAX_CHEAP_COMMAND_STEPS,
     recorded,
     end: summary.virtualMs,
     hasStopped: false,
     faultTimes: [],
-    reducers: [holdReducer(HOLD_ACCESS)],
+    reducers: [holdReducer(HOLD_LIST_ACCESSORS)],
     settings: [],
     replay: (signal) =>
       runs.runWith(argv, seed, recorded.holds && { ...recorded.holds, locates: true }, signal, (run) => {
@@ -94,7 +94,7 @@ export function commandSubject({ folder, command, summary, finding }: RecordedCo
         ({ held } = observation);
         return { case: recorded, observation };
       }),
-    withoutLaterHolds: (failure, at) => withoutLaterHolds(HOLD_ACCESS, failure, at),
+    withoutLaterHolds: (failure, at) => withoutLaterHolds(HOLD_LIST_ACCESSORS, failure, at),
     run: ({ holds, branches }, { signal, wantsFunctions }) =>
       runs.runWith(argv, seed, holds, signal, observe, {
         branches,

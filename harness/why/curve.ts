@@ -15,7 +15,7 @@ export class DivergedError extends Error {}
 
 export class FailureCurve<Case extends Branchable> {
   /** Later failures count as passes. */
-  horizon = Infinity;
+  failureCutoffTime = Infinity;
   readonly #experiments: Experiments<Case>;
   readonly #original: Failure<Case>;
   /** For each run of a point, the time of its failure or Infinity. */
@@ -33,10 +33,13 @@ export class FailureCurve<Case extends Branchable> {
 
   pointAt(at: number): WhyPoint {
     const failures = this.#failures.get(at) ?? [];
-    return { at, ...failures.reduce((tally, time) => addToTally(tally, time < this.horizon), NO_RUNS) };
+    return {
+      at,
+      ...failures.reduce((tally, time) => addToTally(tally, time < this.failureCutoffTime), NO_RUNS),
+    };
   }
 
-  isGivenUp(at: number): boolean {
+  hasTooManyUndecided(at: number): boolean {
     return (this.#undecidedCounts.get(at) ?? 0) >= MAX_UNDECIDED + 2 * this.pointAt(at).runs;
   }
 
@@ -45,7 +48,7 @@ export class FailureCurve<Case extends Branchable> {
     const experiments = this.#experiments;
     const kept = experiments.subject.withoutLaterHolds(this.#original, at);
     const wantsMore = (point: WhyPoint): boolean => point.runs < runs && isEnough?.(point) !== true;
-    while (wantsMore(this.pointAt(at)) && !experiments.isOver && !this.isGivenUp(at)) {
+    while (wantsMore(this.pointAt(at)) && !experiments.shouldStop && !this.hasTooManyUndecided(at)) {
       const run = await experiments.run(withBranch(kept, { at, seed: experiments.newSeed(), faults: false }));
       if (run === undefined) {
         this.#undecidedCounts.set(at, (this.#undecidedCounts.get(at) ?? 0) + 1);

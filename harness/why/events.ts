@@ -1,5 +1,5 @@
 /** What a recorded run did in a span of time. */
-import { describeUndone, hasLostData, parseLosses } from '../../checkers/run/data-losses.ts';
+import { describeLostWrites, hasLostData, parseLosses } from '../../checkers/run/data-losses.ts';
 import { memberOf } from '../../history/json.ts';
 import { excerpt } from '../../history/notation.ts';
 import { isClientOp, type Op } from '../../history/op.ts';
@@ -41,7 +41,7 @@ function lossEvents(history: readonly Op[], start: Op, at: number): WhyEvent[] {
       at,
       kind: 'fault',
       node: loss.node,
-      text: `lost what was not synced: ${describeUndone(loss)}`,
+      text: `lost what was not synced: ${describeLostWrites(loss)}`,
     }));
 }
 

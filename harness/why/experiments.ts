@@ -19,7 +19,7 @@ export class Experiments<Case extends Branchable> {
   readonly signal: AbortSignal;
   readonly notes = new Set<string>();
   runs = 0;
-  undecided = 0;
+  undecidedCount = 0;
   readonly #options: ExperimentOptions;
   readonly #start = performance.now();
   /** The end of the current group of phases, and of the current phase. */
@@ -37,7 +37,7 @@ export class Experiments<Case extends Branchable> {
     return performance.now() - this.#start;
   }
 
-  get isOver(): boolean {
+  get shouldStop(): boolean {
     return this.signal.aborted || this.elapsed >= this.#deadline;
   }
 
@@ -79,7 +79,7 @@ export class Experiments<Case extends Branchable> {
     this.runs++;
     this.#options.onProgress?.({ phase: this.#phase, runs: this.runs });
     if (observation.outcome !== 'undecided') return observation;
-    this.undecided++;
+    this.undecidedCount++;
     return undefined;
   }
 }

@@ -17,13 +17,13 @@ export async function failingFunctions<Case extends Branchable>(
 ): Promise<WhyFunctions | undefined> {
   const { subject } = experiments;
   const wanted = subject.isCheap ? NEARBY_RUN_COUNTS.cheap : NEARBY_RUN_COUNTS.costly;
-  const failing = experiments.isOver ? undefined : await experiments.run(original.case, true);
+  const failing = experiments.shouldStop ? undefined : await experiments.run(original.case, true);
   if (failing?.outcome !== 'failed' || failing.functions === undefined) return undefined;
   const keyOf = ({ file, name }: EnteredFunction): string => `${file} ${name}`;
   let [only, neighbours] = [failing.functions, 0];
   for (
     let nth = 0;
-    nth < wanted * ATTEMPTS_PER_NEIGHBOUR && neighbours < wanted && !experiments.isOver;
+    nth < wanted * ATTEMPTS_PER_NEIGHBOUR && neighbours < wanted && !experiments.shouldStop;
     nth++
   ) {
     // Most neighbours have faults too, so that the code which handles any fault does not stand out.

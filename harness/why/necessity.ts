@@ -17,8 +17,8 @@ const RUN_COUNTS = {
 /** If more factors of a kind remain, the reduction was cut short, and tests would not finish either. */
 const MAX_TESTED_FACTORS = 8;
 /** A fault that waits for a moment holds its node for a few ms before it starts. */
-const MOMENT_LEAD_MS = 10;
-const ONE_FAILURE: Tally = { runs: 1, failed: 1 };
+const TRIGGER_LEAD_TIME_MS = 10;
+const SINGLE_FAILURE_TALLY: Tally = { runs: 1, failed: 1 };
 
 interface FactorTest<Case> {
   readonly factor: Factor<Case>;
@@ -42,13 +42,13 @@ export async function necessaryFactors<Case extends Branchable>(
   for (const reduce of reducers) {
     const { kept, removed, failure: reduced } = await reduce(failure, createAttempt(experiments));
     failure = reduced;
-    results.push(...removed.map((factor) => factorResult(factor, NO_RUNS, ONE_FAILURE)));
+    results.push(...removed.map((factor) => factorResult(factor, NO_RUNS, SINGLE_FAILURE_TALLY)));
     if (kept.length <= MAX_TESTED_FACTORS) tested.push(...kept);
     else results.push(...kept.map((factor) => factorResult(factor, NO_RUNS, NO_RUNS)));
   }
   const testOf = (factor: Factor<Case>, context: Case): FactorTest<Case> => {
     const { at = 0 } = factor;
-    const times = isDeterministic ? [...new Set([at, Math.max(0, at - MOMENT_LEAD_MS), 0])] : [0];
+    const times = isDeterministic ? [...new Set([at, Math.max(0, at - TRIGGER_LEAD_TIME_MS), 0])] : [0];
     return { factor, context, times, pairs: 0, with: NO_RUNS, without: NO_RUNS };
   };
   const remaining = tested.map((factor) => testOf(factor, failure.case));
@@ -69,7 +69,7 @@ function createAttempt<Case extends Branchable>(experiments: Experiments<Case>):
   const { isCheap, isDeterministic } = experiments.subject;
   const tries = isDeterministic ? (isCheap ? RUN_COUNTS.cheap : RUN_COUNTS.costly).tries : 1;
   return async (candidate, since) => {
-    for (let nth = 0; nth < (since === undefined ? 1 : tries) && !experiments.isOver; nth++) {
+    for (let nth = 0; nth < (since === undefined ? 1 : tries) && !experiments.shouldStop; nth++) {
       const tried =
         nth === 0 ? candidate : withBranch(candidate, { at: since!, seed: experiments.newSeed() });
       const observation = await experiments.run(tried);
@@ -89,11 +89,11 @@ async function runTests<Case extends Branchable>(
     test.without.failed === 0 &&
     test.pairs < pairs &&
     !(test.with.failed >= failures && failsMoreOften(test.with, test.without));
-  while (tests.some(isOpen) && !experiments.isOver) {
+  while (tests.some(isOpen) && !experiments.shouldStop) {
     const seed = experiments.newSeed();
     const shared = new Map<number, Observation | undefined>();
     for (const test of tests.filter(isOpen)) {
-      if (experiments.isOver) return;
+      if (experiments.shouldStop) return;
       const branch = { at: test.times[0]!, seed };
       const without = await experiments.run(withBranch(test.factor.remove(test.context), branch));
       if (without?.outcome !== 'failed' && !shared.has(branch.at))

@@ -25,7 +25,7 @@ import { userErrorText } from '../user-error.ts';
 import { historyEvents, holdEvents } from './events.ts';
 import { faultReducer, startedFaults } from './fault-factors.ts';
 import { enteredFunctions } from './functions.ts';
-import { holdReducer, withoutLaterHolds, type HoldAccess } from './reducers.ts';
+import { holdReducer, withoutLaterHolds, type HoldListAccessors } from './reducers.ts';
 import { settingFactors } from './setting-factors.ts';
 import { withFunctions } from './simulated-functions.ts';
 import { statementReducers } from './statement-factors.ts';
@@ -41,12 +41,12 @@ export interface RecordedPlan {
 }
 
 /** A shortened load lasts at least this long after the failure, in ms, and half as long again as the run. */
-const MIN_AFTERMATH_MS = 3000;
+const MIN_POST_FAILURE_MS = 3000;
 /** How far before a span its preceding events are looked for, in ms. */
 const LOOK_BACK_MS = 200;
 const NOT_RUN: Observation = { outcome: 'undecided', end: 0, prefixUntil: () => '', held: [] };
 
-const HOLD_ACCESS: HoldAccess<Plan> = {
+const HOLD_LIST_ACCESSORS: HoldListAccessors<Plan> = {
   listOf: ({ holds }) => (typeof holds === 'object' ? holds.list : undefined),
   withList: (plan, list) => ({ ...plan, holds: { ...(typeof plan.holds === 'object' && plan.holds), list } }),
 };
@@ -110,7 +110,7 @@ export async function planSubject(recorded: RecordedPlan): Promise<Subject<Plan>
     reducers: [
       faultReducer(schedule, history, isDeterministic),
       ...statementReducers(system, plan),
-      holdReducer(HOLD_ACCESS),
+      holdReducer(HOLD_LIST_ACCESSORS),
     ],
     settings: settingFactors(system, plan).filter(
       (factor) => trial.cost === 'thread' || revalidate(factor.remove(plan), catalogue).plan !== undefined,
@@ -122,13 +122,13 @@ export async function planSubject(recorded: RecordedPlan): Promise<Subject<Plan>
       return isSame && observation.outcome === 'failed' ? { case: plan, observation } : undefined;
     },
     shortened() {
-      const time = Math.ceil(end + Math.max(MIN_AFTERMATH_MS, end / 2));
+      const time = Math.ceil(end + Math.max(MIN_POST_FAILURE_MS, end / 2));
       const isListed = plan.schedule !== undefined || plan.workload.operations !== undefined;
       return hasStopped && !isListed && time < plan.time * 0.75
         ? { case: { ...plan, time }, time }
         : undefined;
     },
-    withoutLaterHolds: (failure, at) => withoutLaterHolds(HOLD_ACCESS, failure, at),
+    withoutLaterHolds: (failure, at) => withoutLaterHolds(HOLD_LIST_ACCESSORS, failure, at),
     run: attempt,
     async events(start, to) {
       const from = start - LOOK_BACK_MS;

@@ -1,5 +1,5 @@
 /** The reductions that plans and commands share. */
-import { holdText, placeText } from '../hosts/lockstep/holds/hold-text.ts';
+import { holdText, formatHoldLocation } from '../hosts/lockstep/holds/hold-text.ts';
 import type { Hold } from '../hosts/lockstep/holds/hold.ts';
 import { ddmin } from '../shrink/ddmin.ts';
 import { fewestHolds } from '../shrink/fewest-holds.ts';
@@ -23,7 +23,7 @@ export async function fewestFactors<Case>(
   return { failure, kept: present, removed: factors.filter((factor) => !present.includes(factor)) };
 }
 
-export interface HoldAccess<Case> {
+export interface HoldListAccessors<Case> {
   /** Returns undefined if the case draws its holds. */
   listOf(of: Case): readonly Hold[] | undefined;
   withList(of: Case, list: readonly Hold[]): Case;
@@ -33,7 +33,11 @@ const isSameHold = (one: Hold, other: Hold): boolean =>
   (['node', 'binary', 'at', 'from', 'pass'] as const).every((field) => one[field] === other[field]);
 
 /** Removes the holds that began at `at` or later, or never, from a case that lists its holds. */
-export function withoutLaterHolds<Case>(access: HoldAccess<Case>, failure: Failure<Case>, at: number): Case {
+export function withoutLaterHolds<Case>(
+  access: HoldListAccessors<Case>,
+  failure: Failure<Case>,
+  at: number,
+): Case {
   const earlier = failure.observation.held.filter(({ time }) => time < at);
   const kept = access
     .listOf(failure.case)
@@ -42,7 +46,7 @@ export function withoutLaterHolds<Case>(access: HoldAccess<Case>, failure: Failu
 }
 
 /** Tries the run without holds, and otherwise finds the few that it needs. If that fails, all holds are one factor. */
-export function holdReducer<Case>(access: HoldAccess<Case>): Reducer<Case> {
+export function holdReducer<Case>(access: HoldListAccessors<Case>): Reducer<Case> {
   const holdsOf = ({ observation }: Failure<Case>): readonly Hold[] =>
     observation.held.map(({ hold }) => hold);
   return async (from, attempt) => {
@@ -67,7 +71,7 @@ export function holdReducer<Case>(access: HoldAccess<Case>): Reducer<Case> {
     const failure = { ...best, case: access.withList(best.case, holdsOf(best)) };
     const kept = held.map((one): Factor<Case> => ({
       kind: 'hold',
-      id: `hold: ${placeText(one)}`,
+      id: `hold: ${formatHoldLocation(one)}`,
       name: holdText(one),
       // The thread is already at the instruction when the clock shows the time of the hold.
       at: Math.floor(one.time * 1000) / 1000,

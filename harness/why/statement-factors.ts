@@ -1,7 +1,7 @@
 /** The forms of SQL statements as factors. */
 import type { SystemTraits } from '../../systems/contract.ts';
 import { FORM_GROUPS } from '../../systems/programs/sql/catalogue.ts';
-import { parseStatementNames, PLAN_FORM, selectForms } from '../../systems/programs/sql/settings.ts';
+import { parseStatementNames, PLAN_FORM_NAME, selectForms } from '../../systems/programs/sql/settings.ts';
 import { isSqlSystem } from '../../systems/programs/sql/system.ts';
 import type { Plan } from '../plan/index.ts';
 import { fewestFactors } from './reducers.ts';
@@ -21,7 +21,7 @@ export function statementReducers(system: SystemTraits, plan: Plan): readonly Re
     group === 'maintenance' ? [] : dialect.catalogue.forms[group][0]!.name,
   );
   const used = [...new Set(FORM_GROUPS.flatMap((group) => forms[group].map(({ name }) => name)))].filter(
-    (name) => name !== PLAN_FORM,
+    (name) => name !== PLAN_FORM_NAME,
   );
   const isMaintenance = (fault: { readonly fault: string; readonly run?: string }): boolean =>
     fault.run === 'maintain';

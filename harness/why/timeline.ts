@@ -15,7 +15,7 @@ const RUN_COUNTS = { cheap: { search: 5, final: 30 }, costly: { search: 2, final
 /** Fewer failures in a row do not count as inevitable. */
 const MIN_RUNS = 5;
 /** The least rise that is reported, and its level of significance, which is strict because many spans are tried. */
-const MIN_RISE = { least: 0.25, level: 0.001, most: 2 } as const;
+const FAILURE_RATE_RISE_LIMITS = { least: 0.25, level: 0.001, most: 2 } as const;
 
 const hasPassed = ({ runs, failed }: WhyPoint): boolean => failed < runs;
 
@@ -28,7 +28,7 @@ export class TimelineSearch<Case extends Branchable> {
   /** Narrower spans are not split, in ms. */
   readonly #resolution: number;
   /** The times just before and after the start of each fault, where the curve is most likely to step. */
-  readonly #landmarks: readonly number[];
+  readonly #faultBoundaryTimes: readonly number[];
   #isCutShort = false;
 
   constructor(experiments: Experiments<Case>, curve: FailureCurve<Case>) {
@@ -40,7 +40,7 @@ export class TimelineSearch<Case extends Branchable> {
     ];
     this.#resolution = Math.min(isCheap ? 5 : 10, Math.max(0.01, end / 400));
     this.#endTime = microseconds(end) + 0.001;
-    this.#landmarks = faultTimes.flatMap((at) => [microseconds(at), microseconds(at + 1)]);
+    this.#faultBoundaryTimes = faultTimes.flatMap((at) => [microseconds(at), microseconds(at + 1)]);
   }
 
   /** The interval that the runs so far support. */
@@ -65,18 +65,20 @@ export class TimelineSearch<Case extends Branchable> {
   async findInterval(): Promise<void> {
     if (this.#curve.points.length === 0) await this.#measureStart();
     await this.#bisect();
-    this.#isCutShort = this.#experiments.isOver;
+    this.#isCutShort = this.#experiments.shouldStop;
   }
 
   async #bisect(): Promise<void> {
     const [experiments, curve] = [this.#experiments, this.#curve];
-    while (!experiments.isOver) {
+    while (!experiments.shouldStop) {
       const low = curve.points.findLast(hasPassed);
       if (low === undefined) return;
-      const high = curve.points.find(({ at }) => at > low.at && !curve.isGivenUp(at))?.at ?? this.#endTime;
+      const high =
+        curve.points.find(({ at }) => at > low.at && !curve.hasTooManyUndecided(at))?.at ?? this.#endTime;
       // The last runs of the phase must confirm the interval. But that a run fails when it is kept to its end says
       // nothing, and the few splits at faults narrow the interval most.
-      const isCoarse = high === this.#endTime || this.#landmarks.some((at) => at > low.at && at < high);
+      const isCoarse =
+        high === this.#endTime || this.#faultBoundaryTimes.some((at) => at > low.at && at < high);
       const middle =
         isCoarse || experiments.runsLeft > 2 * MIN_RUNS ? this.#splitPoint(low.at, high) : undefined;
       if (middle !== undefined) await curve.sample(middle, this.#searchRuns(), hasPassed);
@@ -88,7 +90,10 @@ export class TimelineSearch<Case extends Branchable> {
   /** Returns the spans before `end` in which the share of failures rose most. */
   async findRises(end: number): Promise<readonly Interval[]> {
     const rises: Interval[] = [];
-    for (const spans: [number, number][] = [[0, end]]; spans.length > 0 && rises.length < MIN_RISE.most;) {
+    for (
+      const spans: [number, number][] = [[0, end]];
+      spans.length > 0 && rises.length < FAILURE_RATE_RISE_LIMITS.most;
+    ) {
       const [from, to] = spans.shift()!;
       const rise = await this.#narrowInterval(from, to);
       if (rise === undefined) continue;
@@ -104,7 +109,7 @@ export class TimelineSearch<Case extends Branchable> {
     const isLow = (point: WhyPoint): boolean =>
       point.runs >= this.#searchRuns() && failureRate(point) <= 0.25;
     const start = await this.#curve.sample(0, Math.max(3, 2 * this.#searchRuns()), isLow);
-    if (hasStopped && failureRate(start) > 0.25) this.#curve.horizon = Math.ceil(end * 1.05 + 50);
+    if (hasStopped && failureRate(start) > 0.25) this.#curve.failureCutoffTime = Math.ceil(end * 1.05 + 50);
   }
 
   /** Goes back from `to` until a point fails significantly less often. */
@@ -119,13 +124,15 @@ export class TimelineSearch<Case extends Branchable> {
   async #narrowInterval(start: number, end: number): Promise<Interval | undefined> {
     const sample = (at: number): Promise<WhyPoint> => this.#curve.sample(at, this.#runs.final);
     const rises = ({ from, to }: Interval): boolean =>
-      failureRate(to) - failureRate(from) >= MIN_RISE.least && failsMoreOften(to, from, MIN_RISE.level);
-    if (start >= end || failureRate(this.#curve.pointAt(end)) < MIN_RISE.least) return undefined;
+      failureRate(to) - failureRate(from) >= FAILURE_RATE_RISE_LIMITS.least &&
+      failsMoreOften(to, from, FAILURE_RATE_RISE_LIMITS.level);
+    if (start >= end || failureRate(this.#curve.pointAt(end)) < FAILURE_RATE_RISE_LIMITS.least)
+      return undefined;
     let span: Interval = { from: await sample(start), to: await sample(end) };
     if (!rises(span)) return undefined;
     for (;;) {
       const at = this.#splitPoint(span.from.at, span.to.at);
-      if (at === undefined || this.#experiments.isOver) return span;
+      if (at === undefined || this.#experiments.shouldStop) return span;
       const middle = await sample(at);
       const isEarly =
         failureRate(middle) - failureRate(span.from) > failureRate(span.to) - failureRate(middle);
@@ -148,8 +155,8 @@ export class TimelineSearch<Case extends Branchable> {
   /** Returns the time at which to split a span, or undefined if it is narrow enough. */
   #splitPoint(low: number, high: number): number | undefined {
     if (high - low <= this.#resolution) return undefined;
-    const isOpen = (at: number): boolean => at > low && at < high && !this.#curve.isGivenUp(at);
-    const landmarks = this.#landmarks.filter(isOpen).sort((a, b) => a - b);
+    const isOpen = (at: number): boolean => at > low && at < high && !this.#curve.hasTooManyUndecided(at);
+    const landmarks = this.#faultBoundaryTimes.filter(isOpen).sort((a, b) => a - b);
     const fractions = [1 / 2, 3 / 4, 1 / 4].map((share) => microseconds(low + (high - low) * share));
     return landmarks[landmarks.length >> 1] ?? fractions.find(isOpen);
   }

@@ -24,7 +24,7 @@ export interface StatusOptions {
   readonly now?: () => number;
 }
 
-const LIVE_EVERY_MS = 100;
+const MIN_LIVE_INTERVAL_MS = 100;
 /** A live line is also redrawn without a call of `show`, so that its times advance during slow work. */
 const REDRAW_EVERY_MS = 500;
 
@@ -42,7 +42,7 @@ export function statusLine(
   let current: (elapsedMs: number) => string = () => '';
   let timer: NodeJS.Timeout | undefined;
   const drawIfDue = (): void => {
-    if (now() - last < (live ? LIVE_EVERY_MS : logEveryMs)) return;
+    if (now() - last < (live ? MIN_LIVE_INTERVAL_MS : logEveryMs)) return;
     last = now();
     isShown = live;
     if (live) terminal.status(withRunnableCommands(current(last - start)));

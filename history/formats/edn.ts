@@ -27,11 +27,11 @@ export class EdnParser extends FormsParser<Edn> {
     this.#order = new Order(options);
   }
 
-  protected readerOf(text: string, final: boolean): EdnReader {
+  protected createReader(text: string, final: boolean): EdnReader {
     return new EdnReader(text, 0, final);
   }
 
-  protected take(form: Edn, line: number): void {
+  protected handleForm(form: Edn, line: number): void {
     const { key } = this.options;
     const keyName = key.from === 'member' ? key.name : undefined;
     const op = new OpForm();

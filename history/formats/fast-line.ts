@@ -43,13 +43,13 @@ const [PROCESS, PROCESS_MIDDLE, PROCESS_END] = [
   fourCharCode('ss":'),
 ];
 const [TYPE, TYPE_END] = [fourCharCode('"typ'), fourCharCode('pe":')];
-const F_MEMBER = fourCharCode('"f":');
+const F_FIELD_CODE = fourCharCode('"f":');
 const [KEY, KEY_END] = [fourCharCode('"key'), fourCharCode('ey":')];
 const [VALUE, VALUE_END] = [fourCharCode('"val'), fourCharCode('ue":')];
 const [NODE, NODE_END] = [fourCharCode('"nod'), fourCharCode('de":')];
 const [ERROR, ERROR_END] = [fourCharCode('"err'), fourCharCode('or":')];
 const [INVOKE, INVOKE_END] = [fourCharCode('"inv'), fourCharCode('oke"')];
-const OK_WORD = fourCharCode('"ok"');
+const OK_STRING_CODE = fourCharCode('"ok"');
 const [FAIL, FAIL_END] = [fourCharCode('"fai'), fourCharCode('ail"')];
 const [INFO, INFO_END] = [fourCharCode('"inf'), fourCharCode('nfo"')];
 const [NULL, TRUE, FALSE, FALSE_END] = [
@@ -63,7 +63,7 @@ const [NULL, TRUE, FALSE, FALSE_END] = [
  * The fast parser for one line. Returns undefined for unsupported input instead of throwing, because exceptions are
  * slow.
  */
-export class FastLine {
+export class FastLineParser {
   /** The offset after the line of the last op read. */
   end = 0;
   readonly #keyNames: KeyNames | undefined;
@@ -105,27 +105,27 @@ export class FastLine {
     let error: string | undefined;
     let at = from;
     do {
-      at = afterSpace(buffer, at + 1);
+      at = skipSpace(buffer, at + 1);
       const name = view.getInt32(at, true);
       // Each branch rejects a duplicate member, and returns undefined if the member's value is not supported.
       if (name === INDEX && index < 0 && view.getInt32(at + 4, true) === INDEX_END) {
-        if ((index = this.#readNatural(afterSpace(buffer, at + 8))) < 0) return undefined;
+        if ((index = this.#readNatural(skipSpace(buffer, at + 8))) < 0) return undefined;
       } else if (name === TIME && time < 0 && view.getInt32(at + 3, true) === TIME_END) {
-        if ((time = this.#readNatural(afterSpace(buffer, at + 7))) < 0) return undefined;
+        if ((time = this.#readNatural(skipSpace(buffer, at + 7))) < 0) return undefined;
       } else if (name === PROCESS && process === undefined) {
         if ((process = this.#readProcess(at)) === undefined) return undefined;
       } else if (name === TYPE && type === undefined && view.getInt32(at + 3, true) === TYPE_END) {
-        if ((type = this.#readType(afterSpace(buffer, at + 7))) === undefined) return undefined;
-      } else if (name === F_MEMBER && f === undefined) {
-        if ((f = this.#readText(this.#names, afterSpace(buffer, at + 4))) === undefined) return undefined;
+        if ((type = this.#readType(skipSpace(buffer, at + 7))) === undefined) return undefined;
+      } else if (name === F_FIELD_CODE && f === undefined) {
+        if ((f = this.#readText(this.#names, skipSpace(buffer, at + 4))) === undefined) return undefined;
       } else if (name === KEY && key === undefined && view.getInt32(at + 2, true) === KEY_END) {
-        if ((key = this.#readKey(afterSpace(buffer, at + 6))) === undefined) return undefined;
+        if ((key = this.#readKey(skipSpace(buffer, at + 6))) === undefined) return undefined;
       } else if (name === VALUE && value === undefined && view.getInt32(at + 4, true) === VALUE_END) {
-        if ((value = this.#readValue(afterSpace(buffer, at + 8), 0)) === undefined) return undefined;
+        if ((value = this.#readValue(skipSpace(buffer, at + 8), 0)) === undefined) return undefined;
       } else if (name === NODE && node === undefined && view.getInt32(at + 3, true) === NODE_END) {
-        if ((node = this.#readText(this.#names, afterSpace(buffer, at + 7))) === undefined) return undefined;
+        if ((node = this.#readText(this.#names, skipSpace(buffer, at + 7))) === undefined) return undefined;
       } else if (name === ERROR && error === undefined && view.getInt32(at + 4, true) === ERROR_END) {
-        if ((error = this.#readText(this.#names, afterSpace(buffer, at + 8))) === undefined) return undefined;
+        if ((error = this.#readText(this.#names, skipSpace(buffer, at + 8))) === undefined) return undefined;
       } else return undefined;
       at = this.end;
     } while (buffer[at] === COMMA);
@@ -157,7 +157,7 @@ export class FastLine {
     const view = this.#view;
     if (view.getInt32(at + 4, true) !== PROCESS_MIDDLE || view.getInt32(at + 6, true) !== PROCESS_END)
       return undefined;
-    const from = afterSpace(this.#buffer, at + 10);
+    const from = skipSpace(this.#buffer, at + 10);
     if (this.#buffer[from] === QUOTE) return this.#readText(this.#names, from);
     const process = this.#readNatural(from);
     return process < 0 ? undefined : process;
@@ -170,8 +170,8 @@ export class FastLine {
       this.end = at + 8;
       return view.getInt32(at + 4, true) === INVOKE_END ? 'invoke' : undefined;
     }
-    this.end = start === OK_WORD ? at + 4 : at + 6;
-    if (start === OK_WORD) return 'ok';
+    this.end = start === OK_STRING_CODE ? at + 4 : at + 6;
+    if (start === OK_STRING_CODE) return 'ok';
     const end = view.getInt32(at + 2, true);
     return start === FAIL && end === FAIL_END
       ? 'fail'
@@ -224,14 +224,14 @@ export class FastLine {
     const first = this.#readValue(from + 1, depth);
     if (first === undefined) return undefined;
     if (buffer[this.end] !== COMMA) return this.#closeArray([first]);
-    const second = this.#readValue(afterSpace(buffer, this.end + 1), depth);
+    const second = this.#readValue(skipSpace(buffer, this.end + 1), depth);
     if (second === undefined) return undefined;
     if (buffer[this.end] !== COMMA) return this.#closeArray([first, second]);
-    const third = this.#readValue(afterSpace(buffer, this.end + 1), depth);
+    const third = this.#readValue(skipSpace(buffer, this.end + 1), depth);
     if (third === undefined) return undefined;
     const items = [first, second, third];
     while (buffer[this.end] === COMMA) {
-      const item = this.#readValue(afterSpace(buffer, this.end + 1), depth);
+      const item = this.#readValue(skipSpace(buffer, this.end + 1), depth);
       if (item === undefined) return undefined;
       items.push(item);
     }
@@ -243,7 +243,7 @@ export class FastLine {
   }
 }
 
-function afterSpace(buffer: Buffer, at: number): number {
+function skipSpace(buffer: Buffer, at: number): number {
   return buffer[at] === SPACE ? at + 1 : at;
 }
 

@@ -11,7 +11,7 @@ import { gzipSync } from 'node:zlib';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
 import type { Json, Op } from '../op.ts';
 import { HistoryFormatError, readOps, type FormatName, type ReadOptions, type TornLine } from '../reader.ts';
-import { FastLine } from './fast-line.ts';
+import { FastLineParser } from './fast-line.ts';
 import { caseCount } from '../../testing/same-draws.ts';
 
 let folder: string;
@@ -370,7 +370,7 @@ describe('printed histories round-trip', () => {
         const lines = ops.map((op) => JSON.stringify(op));
         const { ops: found } = await read(lines.map((line) => `${line}\n`).join(''));
         expect(found).toEqual(ops);
-        const fast = new FastLine();
+        const fast = new FastLineParser();
         lines.forEach((line, i) => {
           fast.open(Buffer.from(`${line}\n${' '.repeat(16)}`));
           const op = fast.read(0);
@@ -481,7 +481,7 @@ describe('printed histories round-trip', () => {
       node: 'n',
       error: 'e',
     });
-    const fast = new FastLine();
+    const fast = new FastLineParser();
     const readLine = (text: string): Op | undefined => {
       fast.open(Buffer.from(`${text}\n${' '.repeat(16)}`, 'latin1'));
       return fast.read(0);

@@ -32,14 +32,14 @@ export abstract class FormsParser<Form> implements Parser {
 
   /** Maps each opening bracket of an enclosing list to its closing bracket. */
   protected abstract readonly listBrackets: { readonly [opener: string]: string };
-  protected abstract readerOf(text: string, final: boolean): FormReader<Form>;
+  protected abstract createReader(text: string, final: boolean): FormReader<Form>;
   /** Throws `FieldError` if the form is not an op. */
-  protected abstract take(form: Form, line: number): void;
+  protected abstract handleForm(form: Form, line: number): void;
   /** Called after the last form. */
   protected abstract finish(): void;
 
   /** Returns the error message for an oversized form, or undefined to allow the form. */
-  protected tooLong(_: string): string | undefined {
+  protected oversizedFormMessage(_: string): string | undefined {
     return `expected an op, but this one is longer than ${MAX_OP_BYTES} bytes`;
   }
 
@@ -47,7 +47,7 @@ export abstract class FormsParser<Form> implements Parser {
     this.#text += this.#utf8.decode(chunk, this.#line);
     if (this.#text.length >= this.#minRetryLength) this.#read(false);
     if (this.#text.length > MAX_OP_BYTES) {
-      const problem = this.tooLong(this.#text);
+      const problem = this.oversizedFormMessage(this.#text);
       if (problem !== undefined) throw this.#formatError(0, problem);
     }
   }
@@ -65,7 +65,7 @@ export abstract class FormsParser<Form> implements Parser {
 
   /** Reads all complete ops in the buffered text. */
   #read(final: boolean): void {
-    const reader = this.readerOf(this.#text, final);
+    const reader = this.createReader(this.#text, final);
     let done = 0;
     try {
       for (;;) {
@@ -91,7 +91,7 @@ export abstract class FormsParser<Form> implements Parser {
         } else {
           const form = reader.form();
           this.#closingBracket ??= '';
-          this.take(form, this.#line);
+          this.handleForm(form, this.#line);
           this.#isCommaAllowed = true;
         }
         this.#advancePosition(done, reader.at);

@@ -19,11 +19,11 @@ export class JsonParser extends FormsParser<Json> {
     this.#records = new Records(options);
   }
 
-  protected readerOf(text: string, final: boolean): JsonReader {
+  protected createReader(text: string, final: boolean): JsonReader {
     return new JsonReader(text, 0, final);
   }
 
-  protected take(form: Json, line: number): void {
+  protected handleForm(form: Json, line: number): void {
     for (const record of unwrapRecords(form)) this.#records.push(record, line);
   }
 
@@ -31,8 +31,8 @@ export class JsonParser extends FormsParser<Json> {
     this.#records.end();
   }
 
-  protected override tooLong(text: string): string | undefined {
-    if (!WRAPPER_START.test(text)) return super.tooLong(text);
+  protected override oversizedFormMessage(text: string): string | undefined {
+    if (!WRAPPER_START.test(text)) return super.oversizedFormMessage(text);
     if (text.length <= MAX_WRAPPER_BYTES) return undefined;
     return `expected a list inside an object to have at most ${MAX_WRAPPER_BYTES} bytes: write one op a line (jq -c '.history[]')`;
   }

@@ -8,7 +8,7 @@
  */
 import { HistoryFormatError } from '../malformed.ts';
 import type { Json, Op } from '../op.ts';
-import { FastLine } from './fast-line.ts';
+import { FastLineParser } from './fast-line.ts';
 import { FieldError } from './field-error.ts';
 import { FormError } from './form-reader.ts';
 import { JsonReader } from './json-reader.ts';
@@ -33,14 +33,15 @@ export class JsonLinesParser implements Parser {
   /** Parses third-party records. Undefined for the history of a Faultline run. */
   readonly #records: Records | undefined;
   /** Undefined if keys come from somewhere else than the field `key`. */
-  readonly #fastParser: FastLine | undefined;
+  readonly #fastParser: FastLineParser | undefined;
 
   constructor(options: ParserOptions) {
     this.#options = options;
     const { key } = options;
     const hasKeys = key.from === 'member' && key.name === 'key';
     this.#records = options.isWrittenByRun && hasKeys ? undefined : new Records(options);
-    this.#fastParser = hasKeys || key.from === 'nowhere' ? new FastLine(this.#records?.keyNames) : undefined;
+    this.#fastParser =
+      hasKeys || key.from === 'nowhere' ? new FastLineParser(this.#records?.keyNames) : undefined;
   }
 
   push(chunk: Buffer): void {
@@ -84,7 +85,7 @@ export class JsonLinesParser implements Parser {
   }
 
   /** Returns the offset of the first line that needs the full parser. */
-  #parseFastLines(fast: FastLine, from: number): number {
+  #parseFastLines(fast: FastLineParser, from: number): number {
     const records = this.#records;
     for (let op = fast.read(from); op !== undefined; op = fast.read((from = fast.end))) {
       if (records !== undefined) {
@@ -150,7 +151,7 @@ export class JsonLinesParser implements Parser {
   }
 }
 
-/** Rebuilds an op as `FastLine` would have built it, so that optimized code sees only one kind of op. */
+/** Rebuilds an op as `FastLineParser` would have built it, so that optimized code sees only one kind of op. */
 function withFastOpShape({ index, time, process, type, f, key, value, node, error, ...rest }: Op): Op {
   const op = createOp(index, time, process, intern(type), intern(f), key, value, node, error);
   return Object.assign(op, rest);

@@ -20,7 +20,7 @@ export class KeyNames {
     const exact = isScalar ? key : JSON.stringify(key);
     const known = names.get(exact);
     if (known !== undefined) return known;
-    const word = wordIn(key);
+    const word = keyText(key);
     let name = word ?? formatValue(key);
     if (this.#isTaken(name))
       name = typeof key === 'string' || word === undefined ? formatValue(key) : `:${word}`;
@@ -38,7 +38,7 @@ export class KeyNames {
 }
 
 /** Returns a string as is, or the name of a keyword or symbol. */
-function wordIn(key: Json): string | undefined {
+function keyText(key: Json): string | undefined {
   if (typeof key === 'string') return key;
   if (typeof key !== 'object' || key === null || Array.isArray(key)) return undefined;
   const { '#keyword': keyword, '#symbol': symbol } = key as { readonly [name: string]: Json };

@@ -75,10 +75,10 @@ const UNIX_TIME_UNITS: readonly (readonly [from: number, nanoseconds: number])[]
 ];
 const EPOCH_RANGE_FACTOR = 4.1;
 /** Spreadsheets save a date as a number of days since 1900. These are the years 2001 to 2100. */
-const SERIAL_DATES = { from: 36_892, until: 73_051 };
+const SPREADSHEET_DATE_RANGE = { from: 36_892, until: 73_051 };
 /** Nanoseconds. */
 const DAY_NS = 86_400e9;
-const MAX_SERIAL_GAP = DAY_NS / 24;
+const MAX_SPREADSHEET_GAP_NS = DAY_NS / 24;
 /** The largest plausible average gap between ops, in seconds. A larger gap implies a smaller unit. */
 const MAX_AVERAGE_GAP_SECONDS = 10;
 
@@ -98,15 +98,15 @@ export class Clock {
       (clock[1] * gap) / 1e9 < MAX_AVERAGE_GAP_SECONDS &&
       (clock[1] < 1e9 || !Number.isInteger(Number(first)));
     const isSerialDate =
-      size >= SERIAL_DATES.from &&
-      size < SERIAL_DATES.until &&
-      (gap > 0 ? gap * DAY_NS < MAX_SERIAL_GAP : size % 1 > 0);
+      size >= SPREADSHEET_DATE_RANGE.from &&
+      size < SPREADSHEET_DATE_RANGE.until &&
+      (gap > 0 ? gap * DAY_NS < MAX_SPREADSHEET_GAP_NS : size % 1 > 0);
     this.#start = isClock || isSerialDate ? first : 0;
     this.#scale = isClock ? clock[1] : isSerialDate ? DAY_NS : 1;
   }
 
   /** Whether the conversion is the identity. */
-  get isPlain(): boolean {
+  get isIdentity(): boolean {
     return this.#start === 0 && this.#scale === 1;
   }
 

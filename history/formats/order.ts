@@ -38,7 +38,7 @@ export class Order {
   }
 
   /** Whether any op has been emitted. */
-  get hasBegun(): boolean {
+  get hasEmittedOps(): boolean {
     return this.#nextIndex > 0;
   }
 
@@ -47,7 +47,7 @@ export class Order {
     if (op.index !== this.#nextIndex || op.time < this.#time || this.#remainingRows.length > 0) return false;
     if (this.#unorderedLine !== undefined) return false;
     this.#clock ??= new Clock(op.time);
-    if (!this.#clock.isPlain || !this.#clients.tryKeepProcess(op)) return false;
+    if (!this.#clock.isIdentity || !this.#clients.tryKeepProcess(op)) return false;
     this.#nextIndex++;
     this.#time = op.time;
     this.#emit(op, line);
@@ -56,7 +56,7 @@ export class Order {
 
   push(op: UnindexedOp, index: number | undefined, time: Moment | undefined, line: number): void {
     const isUnordered = index === undefined && time === undefined;
-    if (isUnordered && !this.hasBegun && this.#remainingRows.length === 0) this.#unorderedLine = line;
+    if (isUnordered && !this.hasEmittedOps && this.#remainingRows.length === 0) this.#unorderedLine = line;
     const isNext = this.#unorderedLine === undefined ? index === this.#nextIndex : isUnordered;
     if (!isNext || this.#remainingRows.length > 0 || !this.#clients.tryKeepProcess(op))
       this.#remainingRows.push({ op, index, time, line });
@@ -82,7 +82,7 @@ export class Order {
     const first = this.#unorderedLine;
     if (first === undefined && indexed.length === rows.length)
       return this.#byIndex(indexed as readonly IndexedRow[]).map(together);
-    if (indexed.length > 0 || (first === undefined && this.hasBegun)) {
+    if (indexed.length > 0 || (first === undefined && this.hasEmittedOps)) {
       const line = first ?? rows.find(({ index }) => index === undefined)!.line;
       throw this.#formatError(line, 'expected an index on every op of this history, or on none');
     }

@@ -5,7 +5,7 @@
  * A field that may hold the outcome and is not understood is an error: ignoring it could change the verdict either way.
  */
 import { excerpt, formatValue } from '../notation.ts';
-import { MISMATCH, type Json } from '../op.ts';
+import { CAS_MISMATCH_ERROR, type Json } from '../op.ts';
 import type { Call } from './call.ts';
 import { FieldError } from './field-error.ts';
 import type { RecordField } from './members.ts';
@@ -50,7 +50,7 @@ interface FieldUsage {
 }
 
 /** A success flag that is false on at least this many writes, and true on none, is assumed to be unused for writes. */
-const UNSET_AFTER = 3;
+const UNUSED_FLAG_THRESHOLD = 3;
 const NO_ERROR = /^(?:|none|null|<?nil>?|-)$/i;
 
 export class Outcomes {
@@ -58,7 +58,7 @@ export class Outcomes {
   readonly #unusedAliases: Set<string>;
   readonly #usage = new Map<string, FieldUsage>();
   /** Status words that clients also wrote as values, which a read may therefore return. */
-  readonly #writtenWords = new Set<Json | undefined>();
+  readonly #writtenStatusWords = new Set<Json | undefined>();
   #calls = 0;
   #hasFoundFlag = false;
 
@@ -70,7 +70,8 @@ export class Outcomes {
 
   observe({ kind, argument, result, unreadFields }: Call): void {
     this.#calls++;
-    for (const written of [argument ?? null].flat()) if (statusWord(written)) this.#writtenWords.add(written);
+    for (const written of [argument ?? null].flat())
+      if (statusWord(written)) this.#writtenStatusWords.add(written);
     const isWrite = kind === 'write' || kind === 'update';
     for (const { name, normalizedName, value } of result === undefined
       ? unreadFields
@@ -123,7 +124,7 @@ export class Outcomes {
       error: errorText(signals.get('error') ?? signals.get(signal)!),
     });
     if (signals.has('info')) return ended('info', 'info');
-    if (signals.has('mismatch')) return { type: 'fail', error: MISMATCH };
+    if (signals.has('mismatch')) return { type: 'fail', error: CAS_MISMATCH_ERROR };
     if (signals.has('absent')) {
       if (kind === 'read' || kind === 'contains')
         return { type: 'ok', value: kind === 'read' ? null : false };
@@ -135,7 +136,8 @@ export class Outcomes {
       return ended('fail', 'fail');
     if (error) return ended('info', 'error');
     const unsuccessful = signals.get('unsuccessful');
-    if (unsuccessful?.place === 'response' && kind === 'cas') return { type: 'fail', error: MISMATCH };
+    if (unsuccessful?.place === 'response' && kind === 'cas')
+      return { type: 'fail', error: CAS_MISMATCH_ERROR };
     if (unsuccessful) return ended('fail', 'unsuccessful');
     const returned = result !== undefined && resultSignal === undefined ? result.value : undefined;
     return { type: 'ok', value: returnedValue(call, returned, signals.has('present')) };
@@ -221,7 +223,7 @@ export class Outcomes {
     }
     if (this.#hasFoundFlag && falseOnWrites > 0) return undefined;
     if (isQuery) return role === 'ok' && !this.#hasFoundFlag ? 'absent' : 'unsuccessful';
-    if (falseOnWrites >= UNSET_AFTER) return undefined;
+    if (falseOnWrites >= UNUSED_FLAG_THRESHOLD) return undefined;
     if (role !== 'ok') return 'unsuccessful';
     throw new FieldError(
       `${name} is false for every write. Use --map ok=${shellWord(name)} if the writes failed, or --map found=${shellWord(name)} if only reads set it`,
@@ -231,7 +233,7 @@ export class Outcomes {
   /** Returns undefined if the field holds a returned value and not a status. */
   #resultSignal(result: RecordField, { kind, value: other }: Call): OutcomeSignal | undefined {
     const { name, value } = result;
-    if (kind === 'read' && this.#writtenWords.has(value)) return undefined;
+    if (kind === 'read' && this.#writtenStatusWords.has(value)) return undefined;
     const isWrite = kind === 'write' || kind === 'update';
     if (typeof value === 'boolean') return kind === 'write' && !value ? 'unsuccessful' : undefined;
     if (typeof value !== 'string') return isWrite ? this.#statusOf(value) : undefined;

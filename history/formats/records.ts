@@ -73,7 +73,8 @@ export class Records {
       !this.#calls.hasBegun &&
       (times[1] !== undefined || this.#isUnfinished(members))
     ) {
-      if (this.order.hasBegun) throw new FieldError('expected an op as before, but found a whole operation');
+      if (this.order.hasEmittedOps)
+        throw new FieldError('expected an op as before, but found a whole operation');
       this.#operations.push(members, times, line);
       return;
     }
@@ -121,7 +122,7 @@ export class Records {
   /** Whether a record with a start and no end is a whole operation that never returned. */
   #isUnfinished(members: Members): boolean {
     if (members.valueByName('input') !== undefined) return true;
-    return !this.#hasEvents && !this.order.hasBegun && !/^:?invoke$/i.test(String(members.get('type')));
+    return !this.#hasEvents && !this.order.hasEmittedOps && !/^:?invoke$/i.test(String(members.get('type')));
   }
 
   end(): void {

@@ -38,16 +38,18 @@ export interface Moment {
   readonly node?: string | undefined;
 }
 
-const isAmong = (operations: readonly string[], operation: unknown): boolean =>
+const includesOperation = (operations: readonly string[], operation: unknown): boolean =>
   operations.some((one) => one === operation);
 
 /** These accept unvalidated moments too. */
 type HasOperation = { readonly operation: unknown };
-export const isFileMoment = ({ operation }: HasOperation): boolean => isAmong(FILE_OPERATIONS, operation);
-export const isHarnessMoment = ({ operation }: HasOperation): boolean => isAmong(HARNESS_EVENTS, operation);
+export const isFileMoment = ({ operation }: HasOperation): boolean =>
+  includesOperation(FILE_OPERATIONS, operation);
+export const isHarnessMoment = ({ operation }: HasOperation): boolean =>
+  includesOperation(HARNESS_EVENTS, operation);
 /** Returns whether the moment stops a single thread, which needs a host that schedules threads. */
 export const isThreadMoment = ({ operation }: HasOperation): boolean =>
-  operation === 'enter' || isAmong(NETWORK_OPERATIONS, operation);
+  operation === 'enter' || includesOperation(NETWORK_OPERATIONS, operation);
 
 /** A node that has reached a moment and waits there. */
 export interface HeldNode {

@@ -39,11 +39,11 @@ interface LinkState {
   cut: CutMode | undefined;
   /** Start time of the current cut, in ms. */
   cutSince: number;
-  cutFor: number;
+  cutDurationMs: number;
   shape: Shape | null;
-  /** Start time of the current packet fault, if any. `mangledFor` is the total duration of earlier ones. In ms. */
-  mangledSince: number | undefined;
-  mangledFor: number;
+  /** Start time of the current packet fault, if any. `packetFaultDurationMs` is the total duration of earlier ones. In ms. */
+  packetFaultSince: number | undefined;
+  packetFaultDurationMs: number;
 }
 
 interface DiskState {
@@ -104,10 +104,10 @@ export class MemoryHost implements NemesisHost {
           this.#links.set(`${from}→${to}`, {
             cut: undefined,
             cutSince: 0,
-            cutFor: 0,
+            cutDurationMs: 0,
             shape: null,
-            mangledSince: undefined,
-            mangledFor: 0,
+            packetFaultSince: undefined,
+            packetFaultDurationMs: 0,
           });
         }
       }
@@ -128,7 +128,7 @@ export class MemoryHost implements NemesisHost {
     return this.#applyChange('heal', textOf(links), () => {
       for (const state of this.#statesOf(links)) {
         if (state.cut === undefined) continue;
-        state.cutFor += this.#clock.now() - state.cutSince;
+        state.cutDurationMs += this.#clock.now() - state.cutSince;
         state.cut = undefined;
       }
     });
@@ -139,9 +139,9 @@ export class MemoryHost implements NemesisHost {
       const now = this.#clock.now();
       for (const state of this.#statesOf(links)) {
         state.shape = shape;
-        if (state.mangledSince !== undefined) state.mangledFor += now - state.mangledSince;
+        if (state.packetFaultSince !== undefined) state.packetFaultDurationMs += now - state.packetFaultSince;
         const mangles = (shape?.loss ?? 0) + (shape?.duplicate ?? 0) + (shape?.reorder ?? 0) > 0;
-        state.mangledSince = mangles ? now : undefined;
+        state.packetFaultSince = mangles ? now : undefined;
       }
     });
   }
@@ -149,11 +149,19 @@ export class MemoryHost implements NemesisHost {
   async counters(links: readonly Link[]): Promise<readonly LinkCounters[]> {
     this.#refuse('counters', '');
     const now = this.#clock.now();
-    return this.#statesOf(links).map(({ cut, cutSince, cutFor, mangledSince, mangledFor }) => {
-      const lost = this.leaksCutLinks ? 0 : cutFor + (cut === undefined ? 0 : now - cutSince);
-      const mangled = mangledFor + (mangledSince === undefined ? 0 : now - mangledSince);
-      return { offered: now, delivered: now - lost, mangled: this.ignoresFaults ? 0 : mangled };
-    });
+    return this.#statesOf(links).map(
+      ({
+        cut,
+        cutSince,
+        cutDurationMs: cutFor,
+        packetFaultSince: mangledSince,
+        packetFaultDurationMs: mangledFor,
+      }) => {
+        const lost = this.leaksCutLinks ? 0 : cutFor + (cut === undefined ? 0 : now - cutSince);
+        const mangled = mangledFor + (mangledSince === undefined ? 0 : now - mangledSince);
+        return { offered: now, delivered: now - lost, mangled: this.ignoresFaults ? 0 : mangled };
+      },
+    );
   }
 
   pause(node: NodeId): Promise<void> {

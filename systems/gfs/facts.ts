@@ -8,7 +8,7 @@
  */
 import { isList, isObject, memberOf } from '../../history/json.ts';
 import type { Json } from '../contract.ts';
-import type { Holdings } from './chunkserver/holdings.ts';
+import type { ChunkserverState } from './chunkserver/holdings.ts';
 import type { Handle, Version } from './messages.ts';
 
 const MAX_CHUNKS = 32;
@@ -30,12 +30,15 @@ export interface ChunkFacts {
   readonly last?: number;
 }
 
-export function factsOfChunks(holdings: Holdings, served: ReadonlyMap<Handle, readonly Version[]>): Json {
+export function factsOfChunks(
+  holdings: ChunkserverState,
+  served: ReadonlyMap<Handle, readonly Version[]>,
+): Json {
   const chunks = [...holdings.chunks.values()].slice(-MAX_CHUNKS).map((chunk): [string, Json] => {
     const {
       handle,
       version,
-      begunVersion,
+      lastBeginVersion: begunVersion,
       isAwaitingContent: learning,
       damaged,
       commit,

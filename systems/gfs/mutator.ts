@@ -10,12 +10,12 @@ import type { NodeId } from '../contract.ts';
 import type { Locator } from './locator.ts';
 import type { Operation } from './operation.ts';
 import { PushLimiter, DataPush, type PushTarget } from './pushing.ts';
-import { DATA_IN_FRAME, frameRecord } from './record-frames.ts';
+import { FRAME_DATA_OFFSET, frameRecord } from './record-frames.ts';
 import { MAX_MUTATIONS_PER_REQUEST, MAX_PIECE_BYTES } from './requests.ts';
 import type { Settings } from './settings.ts';
 
 /** The number of mutations pushed ahead of those being ordered. */
-const MUTATIONS_PUSHED_AHEAD = 4;
+const PUSH_PIPELINE_DEPTH = 4;
 
 /** The target file, and whether to create it if it does not exist. */
 export interface TargetFile {
@@ -76,7 +76,7 @@ export class Mutator {
       const end = ready.findIndex((part) => part.index !== index || part.push?.isOver !== true);
       const parts = [first, ...(end < 0 ? ready : ready.slice(0, end))] as const;
       const after = which + parts.length;
-      const behind = all.slice(after, after + MUTATIONS_PUSHED_AHEAD).filter((part) => part.index === index);
+      const behind = all.slice(after, after + PUSH_PIPELINE_DEPTH).filter((part) => part.index === index);
       this.#pushAndOrder(
         operation,
         limiter,
@@ -106,7 +106,7 @@ export class Mutator {
       attempt: 0,
     };
     this.#pushAndOrder(operation, new PushLimiter(), file, order, (offset, node) => {
-      const value = order.index * chunkSize + offset + DATA_IN_FRAME;
+      const value = order.index * chunkSize + offset + FRAME_DATA_OFFSET;
       operation.finish({ type: 'ok', value, node });
     });
   }
@@ -203,5 +203,5 @@ function partsAfterSequence({ f, parts }: MutationOrder, last: number): readonly
 
 function afterAllPushes([first, ...others]: readonly DataPush[], then: () => void): void {
   if (first === undefined) then();
-  else first.whenOver(() => afterAllPushes(others, then));
+  else first.whenFinished(() => afterAllPushes(others, then));
 }

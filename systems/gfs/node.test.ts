@@ -101,7 +101,7 @@ describe('a write that is longer than a mutation', () => {
   test('a long GFS write is pushed to the replicas before the primary orders it, and is read back unchanged', () => {
     const cluster = startedCluster({ options });
     const pushes: string[] = [];
-    cluster.onArriving = ({ parcel }) => {
+    cluster.onArriving = ({ inFlightMessage: parcel }) => {
       const message = parseMessage(parcel.message.json);
       if (message?.type === 'push') pushes.push(`push ${message.id.split('-')[1]}`);
       if (message?.type === 'prepare' && message.mutations.length > 0) {
@@ -161,7 +161,7 @@ test('GFS mutations in flight per chunk are bounded, and concurrent long writes 
     for (const id of cluster.nodes) {
       const { node } = cluster.getNode(id);
       if (!(node instanceof Chunkserver)) continue;
-      for (const { tailBytes } of node.holdings.chunks.values()) most = Math.max(most, tailBytes);
+      for (const { tailBytes } of node.serverState.chunks.values()) most = Math.max(most, tailBytes);
     }
   };
   for (const write of writes) expect(runUntilComplete(cluster, write)).toMatchObject({ type: 'ok' });

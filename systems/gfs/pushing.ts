@@ -82,7 +82,7 @@ export class DataPush {
   }
 
   /** Calls `then` when the push is over, which may be immediately. Replaces any earlier callback. */
-  whenOver(then: () => void): void {
+  whenFinished(then: () => void): void {
     this.#onDone = then;
     if (this.#missingPieces === 0) then();
   }

@@ -6,7 +6,7 @@ import { encodeRecord, HEADER_BYTES, recordAt } from '../kit/records.ts';
 import { bytesToText } from './bytes.ts';
 
 /** The offset of the data within a frame. A record's reported offset is that of its data. */
-export const DATA_IN_FRAME = HEADER_BYTES;
+export const FRAME_DATA_OFFSET = HEADER_BYTES;
 
 export function frameRecord(data: Uint8Array): Uint8Array {
   return encodeRecord(data);
@@ -19,7 +19,7 @@ export function parseRecords(content: Uint8Array): readonly (readonly [offset: n
     const data = recordAt(content, at);
     if (data === undefined) at++;
     else {
-      found.push([at + DATA_IN_FRAME, bytesToText(data)]);
+      found.push([at + FRAME_DATA_OFFSET, bytesToText(data)]);
       at += HEADER_BYTES + data.length;
     }
   }

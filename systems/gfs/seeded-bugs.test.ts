@@ -105,9 +105,9 @@ const scenarios: { readonly [bug in Bug]: Scenario } = {
       cluster.isHoldingMessages = true;
       while (writes.some(({ completion }) => completion === undefined)) {
         cluster.queue.step();
-        for (const arriving of cluster.held.splice(0)) {
+        for (const arriving of cluster.heldMessages.splice(0)) {
           const { from, to } = arriving.link;
-          const message = parseMessage(arriving.parcel.message.json);
+          const message = parseMessage(arriving.inFlightMessage.message.json);
           const isMutation = message?.type === 'prepare' && message.mutations.length > 0;
           if (from === primary && to === swapped && isMutation && waiting.length < 2) waiting.push(arriving);
           else cluster.admit(arriving);

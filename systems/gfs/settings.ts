@@ -109,14 +109,14 @@ export const options = {
 } as const satisfies { readonly [name: string]: OptionSpec };
 
 type Options = typeof options;
-type CountName = {
+type NumericOptionName = {
   [Name in keyof Options]: Options[Name]['kind'] extends 'choice' ? never : Name;
 }[keyof Options];
 
-export type Settings = { readonly [Name in CountName]: number } & { readonly strong: boolean };
+export type Settings = { readonly [Name in NumericOptionName]: number } & { readonly strong: boolean };
 
 export function settingsFrom(values: OptionValues): Settings {
-  const number = (name: CountName): number => {
+  const number = (name: NumericOptionName): number => {
     const value = values[name];
     return typeof value === 'number' ? value : options[name].default;
   };

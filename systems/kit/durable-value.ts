@@ -9,7 +9,7 @@ import { scanRecords } from './records.ts';
 export class DurableValue<Value extends Json> {
   readonly #disk: Disk;
   readonly #file: string;
-  readonly #isValue: (json: Json | undefined) => json is Value;
+  readonly #isValidValue: (json: Json | undefined) => json is Value;
   #current: Value;
   /** Change counter. `#savedVersion` is the version on disk, and `#pendingWrite` is the version being written. */
   #version = 0;
@@ -20,7 +20,7 @@ export class DurableValue<Value extends Json> {
   constructor(disk: Disk, file: string, isValue: (json: Json | undefined) => json is Value, initial: Value) {
     this.#disk = disk;
     this.#file = file;
-    this.#isValue = isValue;
+    this.#isValidValue = isValue;
     this.#current = initial;
   }
 
@@ -36,7 +36,7 @@ export class DurableValue<Value extends Json> {
     // The file is always replaced atomically, so it cannot have a torn write.
     if (ending !== 'clean' || records.length !== 1) throw new CorruptFile(this.#file, end, 'damaged record');
     const json = parseJson(decodeText(records[0]!.payload));
-    if (!this.#isValue(json)) throw new CorruptFile(this.#file, 0, 'a value of an unexpected type');
+    if (!this.#isValidValue(json)) throw new CorruptFile(this.#file, 0, 'a value of an unexpected type');
     this.#current = json;
     return true;
   }
@@ -52,14 +52,14 @@ export class DurableValue<Value extends Json> {
     return this.#savedVersion === this.#version;
   }
 
-  /** Calls `then` once all changes so far are durable: immediately, or from a later call to `completed`. */
+  /** Calls `then` once all changes so far are durable: immediately, or from a later call to `onDiskCompletion`. */
   whenSaved(then: () => void): void {
     if (this.isSaved) then();
     else this.#waiting.push({ version: this.#version, then });
   }
 
   /** Handles a disk completion. Returns whether the token belongs to this file. */
-  completed(token: DiskToken): boolean {
+  onDiskCompletion(token: DiskToken): boolean {
     if (this.#pendingWrite?.token !== token) return false;
     this.#savedVersion = this.#pendingWrite.version;
     this.#pendingWrite = undefined;

@@ -17,7 +17,7 @@ export class FirstReports<Key, T> {
   #comparedCount = 0;
 
   /** Number of times that one node's report was compared with another node's. */
-  get compared(): number {
+  get comparisonCount(): number {
     return this.#comparedCount;
   }
 

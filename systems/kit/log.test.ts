@@ -15,7 +15,7 @@ function createFixture() {
     schedule: (time, finish) => void queue.scheduleAt(time, 'disk', finish),
     duration: () => 1,
     complete: ({ token }) => {
-      log.current?.completed(token);
+      log.current?.onDiskCompletion(token);
       log.current?.sync();
     },
     fail: ({ error }) => expect(error).toBeUndefined(),
@@ -40,7 +40,7 @@ function syncedLog(rewritten: boolean) {
     log.compact(2);
     queue.run(5);
   }
-  expect(log.durable).toBe(5);
+  expect(log.durableIndex).toBe(5);
   return { disk, log };
 }
 

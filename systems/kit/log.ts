@@ -72,11 +72,11 @@ export class Log<Entry extends LogEntry> {
   }
 
   /** The last index that is durable on disk. */
-  get durable(): number {
+  get durableIndex(): number {
     return this.#durableIndex;
   }
 
-  get flushing(): boolean {
+  get isFlushing(): boolean {
     return this.#pendingFlush !== undefined;
   }
 
@@ -112,7 +112,7 @@ export class Log<Entry extends LogEntry> {
     return this.#startPosition.index + 1 + low;
   }
 
-  /** Replaces the log from index `from` onwards with `entries`. They are not durable until `durable` covers them. */
+  /** Replaces the log from index `from` onwards with `entries`. They are not durable until `durableIndex` covers them. */
   write(from: number, entries: readonly Entry[]): void {
     this.#truncateAfter(from - 1);
     for (const entry of entries) this.#entries.push(entry);
@@ -140,7 +140,7 @@ export class Log<Entry extends LogEntry> {
    * Handles a disk completion and returns whether the token belongs to this file. Afterwards, append any entries that
    * should share the next sync and call `sync`.
    */
-  completed(token: DiskToken): boolean {
+  onDiskCompletion(token: DiskToken): boolean {
     if (this.#pendingFlush?.token !== token) return false;
     this.#durableIndex = Math.max(this.#durableIndex, this.#pendingFlush.upTo);
     this.#pendingFlush = undefined;

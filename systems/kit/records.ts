@@ -54,13 +54,13 @@ export function encodeRecord(payload: Uint8Array): Uint8Array {
 /** Encodes a string as a UTF-8 record. ASCII, the common case, is encoded in place without a copy. */
 export function encodeTextRecord(text: string): Uint8Array {
   const record = allocateBytes(HEADER_BYTES + text.length);
-  if (text.length <= MAX_LOOP_LENGTH && putAscii(record, text)) return writeHeader(record);
+  if (text.length <= MAX_MANUAL_ENCODE_LENGTH && putAscii(record, text)) return writeHeader(record);
   const { read } = encoder.encodeInto(text, record.subarray(HEADER_BYTES));
   return read === text.length ? writeHeader(record) : encodeRecord(encoder.encode(text));
 }
 
 /** Approximate length up to which a loop is faster than `TextEncoder`. Most log records are shorter. */
-const MAX_LOOP_LENGTH = 200;
+const MAX_MANUAL_ENCODE_LENGTH = 200;
 
 function putAscii(record: Uint8Array, text: string): boolean {
   for (let at = 0; at < text.length; at++) {

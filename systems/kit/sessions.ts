@@ -56,12 +56,12 @@ export class Sessions<Outcome> {
       this.#byId.delete(oldest);
       this.#checksum = (this.#checksum - mixHash(oldest, seq)) | 0;
     }
-    this.applied(id, 0, outcome);
+    this.recordOutcome(id, 0, outcome);
     return full;
   }
 
   /** Records the outcome of the session's command `seq`. */
-  applied(id: SessionId, seq: number, outcome: Outcome): void {
+  recordOutcome(id: SessionId, seq: number, outcome: Outcome): void {
     const known = this.#byId.get(id);
     if (known === undefined) {
       const session = { id, seq, outcome, older: undefined, newer: undefined };
@@ -91,7 +91,7 @@ export class Sessions<Outcome> {
     this.#oldest = undefined;
     this.#newest = undefined;
     this.#checksum = 0;
-    for (const [id, seq, outcome] of rows) this.applied(id, seq, outcome);
+    for (const [id, seq, outcome] of rows) this.recordOutcome(id, seq, outcome);
   }
 
   /** Links the session as the most recently used. */

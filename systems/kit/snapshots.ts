@@ -42,7 +42,7 @@ export class Snapshots<State extends Json> {
     return this.#newest;
   }
 
-  get busy(): boolean {
+  get isWriting(): boolean {
     return this.#pendingWrite !== undefined;
   }
 
@@ -61,7 +61,7 @@ export class Snapshots<State extends Json> {
     return content;
   }
 
-  /** Starts writing a snapshot. Must not be called while `busy`. */
+  /** Starts writing a snapshot. Must not be called while `isWriting`. */
   write(written: PendingSnapshot<State>): void {
     this.#pendingWrite = {
       ...written,
@@ -70,7 +70,7 @@ export class Snapshots<State extends Json> {
   }
 
   /** Handles a disk completion. Returns the snapshot that became durable if the token belongs to this file. */
-  completed(token: DiskToken): PendingSnapshot<State> | undefined {
+  onDiskCompletion(token: DiskToken): PendingSnapshot<State> | undefined {
     const written = this.#pendingWrite;
     if (written?.token !== token) return undefined;
     this.#newest = written.snapshot;
@@ -96,7 +96,7 @@ export class Snapshots<State extends Json> {
   /** Starts writing the received snapshot if it is complete. Discards it if it is invalid. */
   writeReceived(): void {
     if (
-      this.busy ||
+      this.isWriting ||
       this.#incomingSnapshot === undefined ||
       this.#incomingSnapshot.text.length < this.#incomingSnapshot.size
     )

@@ -226,7 +226,7 @@ describe('the coordinator', () => {
       cluster.getNode('n1').start();
       beginOperation(cluster, 'output', 'j');
       cluster.queue.run(100);
-      expect(cluster.halted('n1')).toBe(`${file}: damaged record at byte 0`);
+      expect(cluster.haltReason('n1')).toBe(`${file}: damaged record at byte 0`);
     },
   );
 
@@ -235,7 +235,7 @@ describe('the coordinator', () => {
     await cluster.trouble('n1', { kind: 'fail' });
     beginOperation(cluster, 'run', 'j', JOB);
     cluster.queue.run(100);
-    expect(cluster.halted('n1')).toContain('the disk failed');
+    expect(cluster.haltReason('n1')).toContain('the disk failed');
   });
 });
 

@@ -75,12 +75,12 @@ export class Coordinator implements Node {
       return;
     }
     if (registry.epoch > 0) env.reached('recovered');
-    if (registry.open.length > 0) env.reached('recovered-unfinished');
-    for (const job of registry.open) job.mayReduce = job.isMapped;
+    if (registry.openJobs.length > 0) env.reached('recovered-unfinished');
+    for (const job of registry.openJobs) job.mayReduce = job.isMapped;
     this.#store.clear();
     ledger.append({ type: 'epoch', epoch: registry.epoch + 1 });
     ledger.whenDurable(() => (this.#isServing = true));
-    env.log('started', { epoch: registry.epoch, jobs: registry.size, open: registry.open.length });
+    env.log('started', { epoch: registry.epoch, jobs: registry.size, open: registry.openJobs.length });
     env.setTimer(this.#settings.heartbeat);
   }
 
@@ -89,7 +89,7 @@ export class Coordinator implements Node {
     for (const worker of this.#scheduler.tick()) {
       this.#env.log('worker timed out', { worker });
       this.#env.reached('worker-dead');
-      for (const job of this.#registry.open) {
+      for (const job of this.#registry.openJobs) {
         for (const map of job.splitsStoredOn(worker)) this.#markMapLost(job, map);
       }
     }
@@ -116,7 +116,7 @@ export class Coordinator implements Node {
       this.#env.halt(`the disk failed: ${error}`);
       return;
     }
-    if (this.#ledger.completed(token) || this.#store.completed(token)) this.#schedule();
+    if (this.#ledger.onDiskCompletion(token) || this.#store.onDiskCompletion(token)) this.#schedule();
   }
 
   status(): NodeStatus {
@@ -128,13 +128,13 @@ export class Coordinator implements Node {
       role: 'coordinator',
       term: registry.epoch,
       leader: env.id,
-      logEnd: ledger.written,
-      commit: ledger.durable,
-      applied: ledger.written,
+      logEnd: ledger.writtenCount,
+      commit: ledger.durableCount,
+      applied: ledger.writtenCount,
       facts: {
         jobs: registry.size,
-        open: registry.open.length,
-        running: scheduler.running.map(({ number, worker, task }) => ({ number, worker, ...task })),
+        open: registry.openJobs.length,
+        running: scheduler.runningAttempts.map(({ number, worker, task }) => ({ number, worker, ...task })),
       },
     };
   }
@@ -146,18 +146,18 @@ export class Coordinator implements Node {
         this.#onHeartbeat(from, message);
         return true;
       case 'mapped':
-        this.#onMapped(from, message);
+        this.#onMapDone(from, message);
         return true;
       case 'write':
         this.#onWrite(from, message);
         return true;
       case 'reduced':
-        this.#onReduced(from, message);
+        this.#onReduceDone(from, message);
         return true;
       case 'fetch-failed':
       case 'failed':
       case 'gave-up':
-        this.#onEnded(from, message);
+        this.#onAttemptFailed(from, message);
         return true;
       default:
         return false;
@@ -190,7 +190,7 @@ export class Coordinator implements Node {
     this.#scheduler.start(worker, attempt, task);
   }
 
-  #onMapped(worker: NodeId, message: MapDoneMessage): void {
+  #onMapDone(worker: NodeId, message: MapDoneMessage): void {
     const { attempt, task, buckets, lines, pairs } = message;
     const job = this.#jobOf(task);
     if (job !== undefined && mapCounts(job, message, this.#bugs)) {
@@ -211,13 +211,13 @@ export class Coordinator implements Node {
     } else this.#rejectLateCommit(worker, attempt, task);
   }
 
-  #onReduced(worker: NodeId, message: ReduceDoneMessage): void {
+  #onReduceDone(worker: NodeId, message: ReduceDoneMessage): void {
     const { attempt, task } = message;
     const job = this.#jobOf(task);
     if (job === undefined || !commitCounts(job, attempt, task, this.#bugs)) {
       this.#rejectLateCommit(worker, attempt, task);
     } else if (this.#committingAttempts.has(attempt)) return;
-    else if (!this.#store.isWhole(attempt, task, message)) {
+    else if (!this.#store.verifyChecksum(attempt, task, message)) {
       // The temporary file is incomplete, for example after a coordinator restart. Tell the worker where to resume.
       this.#send(worker, { type: 'wrote', attempt, size: this.#store.sizeOf(attempt) });
     } else {
@@ -247,7 +247,7 @@ export class Coordinator implements Node {
     if (job.isOver) this.#finish(job, 'job-done');
   }
 
-  #onEnded(worker: NodeId, message: AttemptFailedMessage): void {
+  #onAttemptFailed(worker: NodeId, message: AttemptFailedMessage): void {
     const { attempt } = message;
     this.#scheduler.end(attempt);
     if (message.type === 'gave-up') return;
@@ -280,7 +280,7 @@ export class Coordinator implements Node {
     this.#env.log(mark === 'job-done' ? 'done' : 'failed', { job: job.id });
     if (mark === 'job-done') this.#env.reached('job-done');
     else this.#env.reached('job-failed');
-    for (const { number, worker, task } of this.#scheduler.running) {
+    for (const { number, worker, task } of this.#scheduler.runningAttempts) {
       if (task.job !== job.number) continue;
       this.#scheduler.end(number);
       this.#sendAttemptOver(worker, number);
@@ -290,7 +290,7 @@ export class Coordinator implements Node {
 
   /** Cancels the other attempts of a completed task. */
   #cancelOtherAttempts(attempt: number, done: TaskName): void {
-    for (const { number, worker, task } of this.#scheduler.running) {
+    for (const { number, worker, task } of this.#scheduler.runningAttempts) {
       if (number === attempt || !isSameTask(task, done)) continue;
       this.#env.reached('backup-lost-race');
       this.#scheduler.end(number);
@@ -301,7 +301,7 @@ export class Coordinator implements Node {
   #schedule(): void {
     if (!this.#isServing) return;
     for (const worker of this.#scheduler.idleWorkers) {
-      const next = this.#scheduler.next(worker, this.#registry.open);
+      const next = this.#scheduler.next(worker, this.#registry.openJobs);
       if (next === undefined) continue;
       if (next.backup) this.#env.reached('backup');
       const { job, task } = next;

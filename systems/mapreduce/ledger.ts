@@ -27,8 +27,8 @@ export interface LedgerOptions {
 
 export class Ledger {
   /** The numbers of records written and made durable since this process started. */
-  written = 0;
-  durable = 0;
+  writtenCount = 0;
+  durableCount = 0;
   readonly #options: LedgerOptions;
   /** The number of the current log file, and its record count. */
   #log = 0;
@@ -63,19 +63,19 @@ export class Ledger {
     const trouble = this.#options.apply(record);
     if (trouble !== undefined) throw new Error(`the coordinator created an invalid record: ${trouble}`);
     this.#options.disk.append(logFile(this.#log), encodeJson(record));
-    this.written++;
+    this.writtenCount++;
     this.#logRecordCount++;
     this.#sync();
   }
 
   /** Calls `then` once everything appended so far is durable, which may be immediately. */
   whenDurable(then: () => void): void {
-    if (this.durable === this.written) then();
-    else this.#waiting.push({ upTo: this.written, then });
+    if (this.durableCount === this.writtenCount) then();
+    else this.#waiting.push({ upTo: this.writtenCount, then });
   }
 
   /** Handles a disk completion. Returns false if the token does not belong to the ledger. */
-  completed(token: DiskToken): boolean {
+  onDiskCompletion(token: DiskToken): boolean {
     if (token === this.#pendingCheckpoint) {
       this.#pendingCheckpoint = undefined;
       this.#removeOldLogs();
@@ -83,17 +83,18 @@ export class Ledger {
       return true;
     }
     if (token !== this.#pendingSync?.token) return false;
-    this.durable = this.#pendingSync.upTo;
+    this.durableCount = this.#pendingSync.upTo;
     this.#pendingSync = undefined;
-    while (this.#waiting.length > 0 && this.#waiting[0]!.upTo <= this.durable) this.#waiting.shift()!.then();
+    while (this.#waiting.length > 0 && this.#waiting[0]!.upTo <= this.durableCount)
+      this.#waiting.shift()!.then();
     this.#sync();
-    if (this.durable === this.written) this.#checkpointIfDue();
+    if (this.durableCount === this.writtenCount) this.#checkpointIfDue();
     return true;
   }
 
   #sync(): void {
-    if (this.#pendingSync !== undefined || this.durable === this.written) return;
-    this.#pendingSync = { token: this.#options.disk.sync(logFile(this.#log)), upTo: this.written };
+    if (this.#pendingSync !== undefined || this.durableCount === this.writtenCount) return;
+    this.#pendingSync = { token: this.#options.disk.sync(logFile(this.#log)), upTo: this.writtenCount };
   }
 
   #checkpointIfDue(): void {

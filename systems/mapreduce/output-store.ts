@@ -50,7 +50,7 @@ export class OutputStore {
   }
 
   /** Returns whether the attempt's file matches `sum`. Discards the file if only the checksum differs. */
-  isWhole(attempt: number, task: TaskName, sum: FileChecksum): boolean {
+  verifyChecksum(attempt: number, task: TaskName, sum: FileChecksum): boolean {
     if (this.sizeOf(attempt) !== sum.length) return false;
     if (this.#writesInPlace) return true;
     if (matchesChecksum(this.#disk.read(this.#fileOf(attempt, task)) ?? new Uint8Array(), sum)) return true;
@@ -71,7 +71,7 @@ export class OutputStore {
   }
 
   /** Handles a disk completion. Returns false if the token does not belong to the store. */
-  completed(token: DiskToken): boolean {
+  onDiskCompletion(token: DiskToken): boolean {
     const then = this.#pendingRenames.get(token);
     this.#pendingRenames.delete(token);
     then?.();

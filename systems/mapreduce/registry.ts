@@ -23,7 +23,7 @@ export class Registry {
   }
 
   /** The unfinished jobs, in the order accepted. */
-  get open(): readonly JobState[] {
+  get openJobs(): readonly JobState[] {
     return [...this.#openJobs.values()];
   }
 

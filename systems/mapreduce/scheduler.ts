@@ -38,7 +38,7 @@ export class Scheduler {
   readonly #workers: ReadonlyMap<NodeId, Worker>;
   /** The timeouts, in ticks, for declaring a worker dead and for starting a backup attempt. */
   readonly #deadTimeout: number;
-  readonly #backupAfter: number;
+  readonly #backupTimeoutTicks: number;
 
   constructor(workers: readonly NodeId[], deadAfter: number, backupAfter: number) {
     this.#workers = new Map(
@@ -48,7 +48,7 @@ export class Scheduler {
       ]),
     );
     this.#deadTimeout = deadAfter;
-    this.#backupAfter = backupAfter;
+    this.#backupTimeoutTicks = backupAfter;
   }
 
   /** The live workers that have no task. */
@@ -56,7 +56,7 @@ export class Scheduler {
     return [...this.#workers.values()].flatMap(({ id, alive, attempt }) => (alive && !attempt ? [id] : []));
   }
 
-  get running(): readonly Attempt[] {
+  get runningAttempts(): readonly Attempt[] {
     return [...this.#workers.values()].flatMap(({ attempt }) => attempt ?? []);
   }
 
@@ -105,7 +105,7 @@ export class Scheduler {
    * running, chooses a backup of a long-running task (§3.6).
    */
   next(worker: NodeId, jobs: readonly JobState[]): NextTask | undefined {
-    const running = this.running;
+    const running = this.runningAttempts;
     const attempts = (name: TaskName): readonly Attempt[] =>
       running.filter(({ task }) => isSameTask(task, name));
     for (const job of jobs) {
@@ -116,7 +116,7 @@ export class Scheduler {
       for (const task of runnableTasks(job)) {
         const [only, another] = attempts(task);
         if (only === undefined || another !== undefined || only.worker === worker) continue;
-        if (only.age >= this.#backupAfter) return { job, task, backup: true };
+        if (only.age >= this.#backupTimeoutTicks) return { job, task, backup: true };
       }
     }
     return undefined;

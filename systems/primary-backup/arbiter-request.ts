@@ -20,7 +20,7 @@ export class ArbiterRequest {
   }
 
   /** The outstanding request, if any. */
-  get outstanding(): ArbiterCommand | undefined {
+  get pendingCommand(): ArbiterCommand | undefined {
     return this.#pendingRequest?.plea;
   }
 
@@ -37,7 +37,7 @@ export class ArbiterRequest {
   }
 
   /** Closes and returns the request that the verdict answers. Returns undefined for a stale verdict. */
-  answered({ ask }: Verdict): ArbiterCommand | undefined {
+  takeAnsweredCommand({ ask }: Verdict): ArbiterCommand | undefined {
     const plea = this.#pendingRequest?.ask === ask ? this.#pendingRequest.plea : undefined;
     if (plea !== undefined) this.close();
     return plea;

@@ -63,7 +63,7 @@ export class Arbiter implements Node {
 
   onDisk({ token, error }: DiskCompletion): void {
     if (error !== undefined) this.#env.halt(`the disk failed: ${error}`);
-    else this.#durableRecord.completed(token);
+    else this.#durableRecord.onDiskCompletion(token);
   }
 
   status(): NodeStatus {

@@ -14,7 +14,7 @@ export class Digests {
     return this.#digests;
   }
 
-  executed(epoch: number, position: number, digest: () => number): void {
+  onExecuted(epoch: number, position: number, digest: () => number): void {
     if (position % DIGEST_INTERVAL !== 0) return;
     this.#digests.push([epoch, position, digest()]);
     if (this.#digests.length > MAX_DIGESTS) this.#digests.shift();

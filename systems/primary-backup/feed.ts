@@ -7,7 +7,7 @@ import type { NodeId } from '../contract.ts';
 import type { Bugs } from './bugs.ts';
 import type { MarkingEnv } from './marks.ts';
 import type { Ack, StateAck } from './messages.ts';
-import type { GuardingBackup } from './output.ts';
+import type { FailoverBackup } from './output.ts';
 import type { Settings } from './settings.ts';
 import type { Store } from './store.ts';
 
@@ -16,10 +16,10 @@ const WINDOW_BATCHES = 32;
 /** Approximate limit on the characters of keys and values in one message. */
 const MAX_BATCH_SIZE = 524_288;
 /** Multiplier for `lagBound` during a state transfer. */
-const TRANSFER_SLACK = 8;
+const TRANSFER_LAG_FACTOR = 8;
 
-export class BackupFeed implements GuardingBackup {
-  readonly to: NodeId;
+export class BackupFeed implements FailoverBackup {
+  readonly followerId: NodeId;
   /**
    * `syncing` at first; `asked` once the primary has asked the arbiter to let this follower take over on failure; then
    * `armed` once the arbiter has agreed.
@@ -51,7 +51,7 @@ export class BackupFeed implements GuardingBackup {
     env: MarkingEnv,
     { store, settings, bugs }: { readonly store: Store; readonly settings: Settings; readonly bugs: Bugs },
   ) {
-    this.to = to;
+    this.followerId = to;
     this.#epoch = epoch;
     this.#env = env;
     this.#store = store;
@@ -69,25 +69,25 @@ export class BackupFeed implements GuardingBackup {
   }
 
   /** Whether the follower has the state and is receiving the log. */
-  get streaming(): boolean {
+  get isStreaming(): boolean {
     return this.#state === undefined;
   }
 
   /** Whether the follower has synced all entries that existed when streaming began. */
-  get caughtUp(): boolean {
-    return this.streaming && this.#durablePosition >= this.#catchUpPosition;
+  get isCaughtUp(): boolean {
+    return this.isStreaming && this.#durablePosition >= this.#catchUpPosition;
   }
 
   /** The first log position that the follower may still need. */
   get firstNeededPosition(): number {
-    return (this.streaming ? this.#durablePosition : this.#position) + 1;
+    return (this.isStreaming ? this.#durablePosition : this.#position) + 1;
   }
 
   /** Flow control: whether the follower is so far behind that the primary must wait. */
   get isLagging(): boolean {
     const { lagBound } = this.#settings;
     const behind = this.#store.log.lastIndex + 1 - this.firstNeededPosition;
-    return behind >= (this.streaming ? lagBound : lagBound * TRANSFER_SLACK);
+    return behind >= (this.isStreaming ? lagBound : lagBound * TRANSFER_LAG_FACTOR);
   }
 
   /** Time in ms since the follower's last message, measured in heartbeats. */
@@ -98,7 +98,7 @@ export class BackupFeed implements GuardingBackup {
   /** Sends new log entries, up to the window limit. */
   push(): void {
     const { log } = this.#store;
-    if (!this.streaming) return;
+    if (!this.isStreaming) return;
     const { maxBatch } = this.#settings;
     const end = Math.min(log.lastIndex, this.#receivedPosition + WINDOW_BATCHES * maxBatch);
     while (this.#nextPosition <= end) {
@@ -114,7 +114,7 @@ export class BackupFeed implements GuardingBackup {
 
   tick(): void {
     this.#quietTicks++;
-    if (!this.streaming) {
+    if (!this.isStreaming) {
       if (!this.#progress) this.#sendState();
     } else {
       if (!this.#progress && this.#receivedPosition < this.#nextPosition - 1) {
@@ -130,7 +130,7 @@ export class BackupFeed implements GuardingBackup {
 
   onAck({ received, durable }: Ack): void {
     this.#quietTicks = 0;
-    if (!this.streaming) return;
+    if (!this.isStreaming) return;
     if (received > this.#receivedPosition) this.#progress = true;
     this.#durablePosition = Math.max(this.#durablePosition, durable);
     // `received` can decrease if the follower restarted and lost unsynced entries, or if this ack was delayed.
@@ -168,11 +168,17 @@ export class BackupFeed implements GuardingBackup {
     const isLast = offset + data.length >= text.length;
     if (isLast && this.#bugs.has('state-transfer-loses-tail')) this.#position = this.#store.log.lastIndex;
     const at = this.#position;
-    this.#env.send(this.to, { type: 'state', epoch, transfer, at, size: text.length, offset, data });
+    this.#env.send(this.followerId, { type: 'state', epoch, transfer, at, size: text.length, offset, data });
   }
 
   #send(entries: ReturnType<Store['log']['slice']>): void {
     const armed = this.stage === 'armed';
-    this.#env.send(this.to, { type: 'log', epoch: this.#epoch, from: this.#nextPosition, entries, armed });
+    this.#env.send(this.followerId, {
+      type: 'log',
+      epoch: this.#epoch,
+      from: this.#nextPosition,
+      entries,
+      armed,
+    });
   }
 }

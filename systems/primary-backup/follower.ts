@@ -95,7 +95,7 @@ export class Follower {
   }
 
   /** Called when the received state is durable and loaded. */
-  installed(): void {
+  onStateInstalled(): void {
     this.#earlyBatches.clear();
     const incoming = this.#incomingTransfer;
     if (incoming === undefined) return;
@@ -105,7 +105,7 @@ export class Follower {
   }
 
   /** Stops following the primary and discards its buffered batches. */
-  leave(): void {
+  stopFollowing(): void {
     this.#earlyBatches.clear();
     this.#primary = undefined;
     if (this.#incomingTransfer?.installing !== true) this.#incomingTransfer = undefined;
@@ -137,7 +137,7 @@ export class Follower {
       type: 'ack',
       epoch,
       received: log.lastIndex,
-      durable: Math.min(log.durable, log.lastIndex),
+      durable: Math.min(log.durableIndex, log.lastIndex),
     });
   }
 }

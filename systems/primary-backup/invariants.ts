@@ -38,7 +38,7 @@ class StatesAgree implements Invariant {
   readonly #digests = new FirstReports<string, number>();
 
   get compared(): number {
-    return this.#digests.compared;
+    return this.#digests.comparisonCount;
   }
 
   observe({ node, status }: NodeSample): Broken | undefined {

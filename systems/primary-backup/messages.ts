@@ -21,7 +21,7 @@ export type Verdict = {
 /** Broadcast by a serving primary. `wanted` means that the primary has no backup and accepts any node that offers. */
 export type PresenceMessage = { readonly type: 'presence'; readonly epoch: number; readonly wanted: boolean };
 
-export type WillingMessage = { readonly type: 'willing'; readonly epoch: number };
+export type BackupOfferMessage = { readonly type: 'willing'; readonly epoch: number };
 
 /**
  * The logging channel: entries starting at position `from`, or a heartbeat if there are none. `armed` means that the
@@ -71,7 +71,7 @@ export type Message =
   | ArbiterMessage
   | Verdict
   | PresenceMessage
-  | WillingMessage
+  | BackupOfferMessage
   | LogBatch
   | Ack
   | StateChunk

@@ -16,7 +16,7 @@ import type { MarkingEnv } from './marks.ts';
 import type { Store } from './store.ts';
 
 /** The backup that can take over, with the last log position that it acknowledged. */
-export interface GuardingBackup {
+export interface FailoverBackup {
   readonly acknowledged: number;
 }
 
@@ -28,7 +28,7 @@ interface HeldOutput {
 
 export class Output {
   /** Set while a backup is allowed, or about to be allowed, to take over. */
-  guard: GuardingBackup | undefined;
+  guard: FailoverBackup | undefined;
   readonly #env: MarkingEnv;
   readonly #store: Store;
   readonly #bugs: Bugs;
@@ -45,13 +45,13 @@ export class Output {
 
   /** The last log position whose output may be released. */
   get releasablePosition(): number {
-    const onOwnDisk = this.#store.log.durable;
+    const onOwnDisk = this.#store.log.durableIndex;
     if (this.guard === undefined || this.#bugs.has('no-output-rule')) return onOwnDisk;
     return Math.min(onOwnDisk, this.guard.acknowledged);
   }
 
   /** The last position whose output may have been seen. */
-  get released(): number {
+  get lastReleasedPosition(): number {
     return this.#lastReleased;
   }
 
@@ -74,7 +74,10 @@ export class Output {
       const { request, outcome } = this.#heldOutputs[this.#firstHeldIndex++]!;
       this.#env.reply(request, outcome);
     }
-    if (this.waiting > 0 && this.#heldOutputs[this.#firstHeldIndex]!.position <= this.#store.log.durable) {
+    if (
+      this.waiting > 0 &&
+      this.#heldOutputs[this.#firstHeldIndex]!.position <= this.#store.log.durableIndex
+    ) {
       this.#env.reached('output-held');
     }
     if (this.#firstHeldIndex === this.#heldOutputs.length || this.#firstHeldIndex > 1024) {

@@ -87,26 +87,26 @@ export class Primary {
     }
   }
 
-  onWilling(from: NodeId, epoch: number): void {
+  onBackupOffer(from: NodeId, epoch: number): void {
     if (epoch !== this.#epoch || this.#feed !== undefined) return;
     this.#dependencies.env.log('sending state', { to: from, at: this.#dependencies.store.log.lastIndex });
     this.#feed = new BackupFeed(from, epoch, ++this.#transfers, this.#dependencies.env, this.#dependencies);
   }
 
   onAck(from: NodeId, ack: Ack): void {
-    if (ack.epoch !== this.#epoch || from !== this.#feed?.to) return;
+    if (ack.epoch !== this.#epoch || from !== this.#feed?.followerId) return;
     this.#feed.onAck(ack);
     this.#advance();
   }
 
   onStateAck(from: NodeId, ack: StateAck): void {
-    if (ack.epoch !== this.#epoch || from !== this.#feed?.to) return;
+    if (ack.epoch !== this.#epoch || from !== this.#feed?.followerId) return;
     this.#feed.onStateAck(ack);
     this.#advance();
   }
 
   /** Handles the arbiter's reply to the request to arm the flag. */
-  onArmed(granted: boolean, record: ArbiterRecord): void {
+  onFailoverArmed(granted: boolean, record: ArbiterRecord): void {
     if (this.#feed?.stage !== 'asked') return;
     if (granted) {
       this.#feed.stage = 'armed';
@@ -143,11 +143,11 @@ export class Primary {
   #advance(): void {
     const { output } = this;
     const feed = this.#feed;
-    if (feed?.caughtUp === true) output.guard ??= feed;
+    if (feed?.isCaughtUp === true) output.guard ??= feed;
     output.release();
     if (feed?.stage === 'syncing' && this.#isInSync(feed)) {
       feed.stage = 'asked';
-      this.#dependencies.arbiterRequest.request({ type: 'arm', epoch: this.#epoch, backup: feed.to });
+      this.#dependencies.arbiterRequest.request({ type: 'arm', epoch: this.#epoch, backup: feed.followerId });
     }
     while (this.#queue.length > 0 && this.#feed?.isLagging !== true) {
       const { request, input } = this.#queue.shift()!;
@@ -157,8 +157,8 @@ export class Primary {
   }
 
   #isInSync(feed: BackupFeed): boolean {
-    if (this.#dependencies.bugs.has('rearm-too-early')) return feed.streaming;
-    return this.output.guard === feed && feed.acknowledged >= this.output.released;
+    if (this.#dependencies.bugs.has('rearm-too-early')) return feed.isStreaming;
+    return this.output.guard === feed && feed.acknowledged >= this.output.lastReleasedPosition;
   }
 
   #tick(): void {

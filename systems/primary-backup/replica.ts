@@ -38,7 +38,7 @@ export class Replica implements Node {
   readonly #dependencies: ReplicaDependencies;
   readonly #env: MarkingEnv;
   readonly #arbiter: NodeId;
-  readonly #silence: SilenceDetector;
+  readonly #silenceDetector: SilenceDetector;
   readonly #primary: Primary;
   readonly #follower: Follower;
   #role: 'primary' | 'backup' | 'spare' | 'waiting' = 'spare';
@@ -56,7 +56,7 @@ export class Replica implements Node {
     this.store = new Store(env, settings, bugs);
     const question = new ArbiterRequest(env, this.#arbiter, settings.failureTimeout / 2);
     this.#dependencies = { env, settings, bugs, store: this.store, arbiterRequest: question, replicas };
-    this.#silence = new SilenceDetector(env, () => this.#askToGoLive(this.store.epoch));
+    this.#silenceDetector = new SilenceDetector(env, () => this.#askToGoLive(this.store.epoch));
     this.#primary = new Primary(this.#dependencies, () => this.#suspend());
     this.#follower = new Follower(env, this.store, bugs);
   }
@@ -79,7 +79,7 @@ export class Replica implements Node {
       return;
     }
     const { failureTimeout } = parts.settings;
-    this.#silence.listen(failureTimeout * (store.wasPrimary ? FORMER_PRIMARY_TIMEOUT_FACTOR : 1));
+    this.#silenceDetector.listen(failureTimeout * (store.wasPrimary ? FORMER_PRIMARY_TIMEOUT_FACTOR : 1));
   }
 
   onMessage(from: NodeId, json: Json): void {
@@ -87,11 +87,11 @@ export class Replica implements Node {
     if (message === undefined || (from === this.#arbiter) !== (message.type === 'verdict')) {
       this.#env.log('ignored an unknown message', { from });
     } else if (message.type === 'verdict') this.#onVerdict(message);
-    else this.#onReplica(from, message);
+    else this.#onReplicaMessage(from, message);
   }
 
   onTimer(timer: TimerId): void {
-    if (this.#primary.onTimer(timer) || this.#silence.onTimer(timer)) return;
+    if (this.#primary.onTimer(timer) || this.#silenceDetector.onTimer(timer)) return;
     this.#dependencies.arbiterRequest.onTimer(timer);
   }
 
@@ -109,11 +109,11 @@ export class Replica implements Node {
       this.#env.halt(`the disk failed: ${error}`);
       return;
     }
-    const done = this.store.completed(token);
+    const done = this.store.onDiskCompletion(token);
     if (done === 'installed') {
-      this.#env.log('installed the state', { epoch: this.store.epoch, at: this.store.applied });
+      this.#env.log('installed the state', { epoch: this.store.epoch, at: this.store.appliedIndex });
       this.#latestEpoch = Math.max(this.#latestEpoch, this.store.epoch);
-      this.#follower.installed();
+      this.#follower.onStateInstalled();
     } else if (done === 'log') {
       this.store.log.sync();
       if (this.#role === 'primary') this.#primary.onDurable();
@@ -134,13 +134,13 @@ export class Replica implements Node {
       term: role === 'primary' ? store.epoch : this.#latestEpoch,
       leader,
       logEnd: store.log.lastIndex,
-      commit: role === 'primary' ? this.#primary.output.releasablePosition : store.log.durable,
-      applied: store.applied,
+      commit: role === 'primary' ? this.#primary.output.releasablePosition : store.log.durableIndex,
+      applied: store.appliedIndex,
       facts: { served: this.#servedEpochs, digests: store.digests.recent } satisfies StatusFacts,
     };
   }
 
-  #onReplica(from: NodeId, message: Exclude<Message, Verdict>): void {
+  #onReplicaMessage(from: NodeId, message: Exclude<Message, Verdict>): void {
     switch (message.type) {
       case 'presence':
         this.#onPresence(from, message.epoch, message.wanted);
@@ -154,7 +154,7 @@ export class Replica implements Node {
         if (this.#acceptPrimary(from, message.epoch)) this.#follower.onState(from, message);
         return;
       case 'willing':
-        if (this.#role === 'primary') this.#primary.onWilling(from, message.epoch);
+        if (this.#role === 'primary') this.#primary.onBackupOffer(from, message.epoch);
         return;
       case 'ack':
         if (this.#role === 'primary') this.#primary.onAck(from, message);
@@ -186,7 +186,7 @@ export class Replica implements Node {
     if (this.#role !== 'spare' && isLater) this.#becomeSpare();
     if (this.#leader !== from) this.#env.log('found a primary', { primary: from, epoch });
     this.#leader = from;
-    this.#silence.reset();
+    this.#silenceDetector.reset();
     return true;
   }
 
@@ -200,8 +200,8 @@ export class Replica implements Node {
   #askToGoLive(epoch: number): void {
     const env = this.#env;
     const parts = this.#dependencies;
-    this.#silence.stop();
-    this.#follower.leave();
+    this.#silenceDetector.stop();
+    this.#follower.stopFollowing();
     const wasBackup = this.#role === 'backup';
     this.#role = 'waiting';
     this.#leader = null;
@@ -215,11 +215,11 @@ export class Replica implements Node {
   }
 
   #onVerdict(verdict: Verdict): void {
-    const plea = this.#dependencies.arbiterRequest.answered(verdict);
+    const plea = this.#dependencies.arbiterRequest.takeAnsweredCommand(verdict);
     if (plea === undefined) return;
     const { granted, record } = verdict;
     if (plea.type === 'arm') {
-      if (this.#role === 'primary') this.#primary.onArmed(granted, record);
+      if (this.#role === 'primary') this.#primary.onFailoverArmed(granted, record);
     } else if (granted) this.#goLive(record.epoch, this.store.epoch > 0 && !this.store.wasPrimary);
     else if (record.primary === this.#env.id && record.epoch > plea.epoch) {
       // An earlier request was granted but its reply was lost. No other node has gone live since.
@@ -245,10 +245,10 @@ export class Replica implements Node {
     if (this.#role === 'primary' || this.#isSuspended) this.#primary.end();
     this.#isSuspended = false;
     this.#dependencies.arbiterRequest.close();
-    this.#follower.leave();
+    this.#follower.stopFollowing();
     this.#role = 'spare';
     this.#leader = null;
-    this.#silence.listen(this.#dependencies.settings.failureTimeout);
+    this.#silenceDetector.listen(this.#dependencies.settings.failureTimeout);
   }
 
   #goLive(epoch: number, wasBackup: boolean): void {
@@ -263,7 +263,7 @@ export class Replica implements Node {
   #startServing(epoch: number): void {
     this.#env.log('serves', { epoch, logEnd: this.store.log.lastIndex });
     this.#env.reached('went-live');
-    this.#silence.stop();
+    this.#silenceDetector.stop();
     this.#isSuspended = false;
     this.#role = 'primary';
     this.#leader = this.#env.id;

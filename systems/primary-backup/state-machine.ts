@@ -11,7 +11,7 @@ import type { NondeterministicValue, Input } from './input.ts';
 import type { Mark } from './marks.ts';
 
 /** Maximum length that a value can reach through appends. */
-const MAX_GROWN_VALUE = 1_048_576;
+const MAX_APPENDED_VALUE_LENGTH = 1_048_576;
 
 /** The format used in snapshots and state transfers. */
 export type State = {
@@ -80,7 +80,7 @@ export class StateMachine {
       return seq === session.seq ? session.outcome : { refused: 'stale-request' };
     }
     const outcome = this.#execute(command, chance);
-    this.#sessions.applied(id, seq, outcome);
+    this.#sessions.recordOutcome(id, seq, outcome);
     return outcome;
   }
 
@@ -115,7 +115,7 @@ export class StateMachine {
 
   #append(key: string, text: string): Outcome {
     const before = this.#values.get(key) ?? '';
-    if (before.length + text.length > MAX_GROWN_VALUE) return { refused: 'value-too-large' };
+    if (before.length + text.length > MAX_APPENDED_VALUE_LENGTH) return { refused: 'value-too-large' };
     this.#values.set(key, before + text);
     this.#fingerprint.extend(key, text);
     return { ok: null };

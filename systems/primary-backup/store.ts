@@ -32,13 +32,13 @@ export class Store {
   readonly #settings: Settings;
   readonly #bugs: Bugs;
   readonly #snapshots: Snapshots<State>;
-  readonly #lineage: DurableValue<EpochRecord>;
+  readonly #epochRecord: DurableValue<EpochRecord>;
   #currentEpoch = 0;
   #executedIndex = 0;
   /** Last position of the newest snapshot, including one that is still being written. */
-  #snapshotAt = 0;
+  #snapshotPosition = 0;
   /** Positions executed out of order, for the seeded bug `replay-out-of-order`. */
-  readonly #executedAhead = new Set<number>();
+  readonly #outOfOrderPositions = new Set<number>();
 
   constructor(env: MarkingEnv, settings: Settings, bugs: Bugs) {
     this.#env = env;
@@ -47,7 +47,10 @@ export class Store {
     this.log = new Log(env.disk, entryKind);
     this.machine = new StateMachine(settings.maxSessions, (mark) => env.reached(mark));
     this.#snapshots = new Snapshots(env.disk, isState);
-    this.#lineage = new DurableValue<EpochRecord>(env.disk, 'lineage', isLineage, { epoch: 0, led: false });
+    this.#epochRecord = new DurableValue<EpochRecord>(env.disk, 'lineage', isEpochRecord, {
+      epoch: 0,
+      led: false,
+    });
   }
 
   get epoch(): number {
@@ -56,11 +59,11 @@ export class Store {
 
   /** Whether this node was the primary of the store's epoch. */
   get wasPrimary(): boolean {
-    const { epoch, led } = this.#lineage.value;
+    const { epoch, led } = this.#epochRecord.value;
     return led && epoch === this.#currentEpoch;
   }
 
-  get applied(): number {
+  get appliedIndex(): number {
     return this.#executedIndex;
   }
 
@@ -68,7 +71,7 @@ export class Store {
   recover(): void {
     const snapshot = this.#snapshots.recover();
     const torn = this.log.recover();
-    this.#lineage.recover();
+    this.#epochRecord.recover();
     if (torn !== undefined) {
       this.#env.log('truncated the incomplete end of the log', torn);
       this.#env.reached('torn-tail');
@@ -82,7 +85,7 @@ export class Store {
     // writes of a state transfer, or the entries in the snapshot were never synced to this log.
     if (this.log.termAt(index) !== term) this.log.reset({ index, term });
     this.#executeTo(this.log.lastIndex);
-    this.#currentEpoch = Math.max(this.#lineage.value.epoch, this.log.lastTerm);
+    this.#currentEpoch = Math.max(this.#epochRecord.value.epoch, this.log.lastTerm);
     if (this.#currentEpoch > 0) this.#env.reached('recovered');
   }
 
@@ -102,8 +105,8 @@ export class Store {
   /** Seeded bug `replay-out-of-order`: executes entries on arrival, even if earlier ones are missing. */
   executeEarly(from: number, entries: readonly Entry[]): void {
     entries.forEach(([, input, chance], at) => {
-      if (from + at <= this.#executedIndex || this.#executedAhead.has(from + at)) return;
-      this.#executedAhead.add(from + at);
+      if (from + at <= this.#executedIndex || this.#outOfOrderPositions.has(from + at)) return;
+      this.#outOfOrderPositions.add(from + at);
       this.machine.execute(from + at, input, chance);
     });
   }
@@ -111,13 +114,13 @@ export class Store {
   /** Records this node as the primary of `epoch`. Calls `then` once the record is durable. */
   recordAsPrimary(epoch: number, then: () => void): void {
     this.#currentEpoch = epoch;
-    this.#lineage.set({ epoch, led: true });
-    this.#lineage.whenSaved(then);
+    this.#epochRecord.set({ epoch, led: true });
+    this.#epochRecord.whenSaved(then);
   }
 
   /** Whether a state can be installed now. Only one snapshot is written at a time. */
   get canInstall(): boolean {
-    return !this.#snapshots.busy;
+    return !this.#snapshots.isWriting;
   }
 
   /** Writes a primary's state as of position `index` in `epoch`. The state is loaded once it is durable. */
@@ -130,10 +133,10 @@ export class Store {
    * Handles a disk completion. Returns what became durable: the log, a primary's state (`installed`), or the lineage or
    * a local snapshot (`other`). Returns undefined for an unknown token.
    */
-  completed(token: DiskToken): 'log' | 'other' | 'installed' | undefined {
-    if (this.log.completed(token)) return 'log';
-    if (this.#lineage.completed(token)) return 'other';
-    const written = this.#snapshots.completed(token);
+  onDiskCompletion(token: DiskToken): 'log' | 'other' | 'installed' | undefined {
+    if (this.log.onDiskCompletion(token)) return 'log';
+    if (this.#epochRecord.onDiskCompletion(token)) return 'other';
+    const written = this.#snapshots.onDiskCompletion(token);
     if (written === undefined) return undefined;
     const { index, term } = written.snapshot.position;
     if (written.install === undefined) {
@@ -160,21 +163,21 @@ export class Store {
   #execute(position: number): Outcome {
     const [epoch, input, logged] = this.log.at(position)!;
     this.#executedIndex = position;
-    if (this.#executedAhead.delete(position)) return DISCARDED_OUTCOME;
+    if (this.#outOfOrderPositions.delete(position)) return DISCARDED_OUTCOME;
     const isOwn = this.#bugs.has('nondeterminism-not-logged');
     const outcome = this.machine.execute(
       position,
       input,
       isOwn ? drawNondeterministicValue(input, this.#env) : logged,
     );
-    this.digests.executed(epoch, position, () => this.machine.digest);
-    if (position - this.#snapshotAt >= this.#settings.snapshotEvery) this.#takeSnapshot(position);
+    this.digests.onExecuted(epoch, position, () => this.machine.digest);
+    if (position - this.#snapshotPosition >= this.#settings.snapshotEvery) this.#takeSnapshot(position);
     return outcome;
   }
 
   #takeSnapshot(index: number): void {
-    if (this.#snapshots.busy) return;
-    this.#snapshotAt = index;
+    if (this.#snapshots.isWriting) return;
+    this.#snapshotPosition = index;
     const position = { index, term: this.log.termAt(index)! };
     this.#snapshots.write({ snapshot: encodeSnapshot(position, this.machine.dump()) });
   }
@@ -182,14 +185,14 @@ export class Store {
   #restore(index: number, state: State): void {
     this.machine.restore(state);
     this.#executedIndex = index;
-    this.#snapshotAt = index;
-    this.#executedAhead.clear();
+    this.#snapshotPosition = index;
+    this.#outOfOrderPositions.clear();
   }
 }
 
 /** Placeholder outcome that no client sees, because a backup's outputs are discarded. */
 const DISCARDED_OUTCOME: Outcome = { refused: 'stale-request' };
 
-function isLineage(json: Json | undefined): json is EpochRecord {
+function isEpochRecord(json: Json | undefined): json is EpochRecord {
   return isObject(json) && isCount(json.epoch) && typeof json.led === 'boolean';
 }

@@ -12,12 +12,12 @@ function chainOf(upTo: number, change: (index: number) => Entry = entry): Commit
 
 test('equal Raft logs have equal hashes, and one different entry changes all later hashes', () => {
   const [one, same] = [chainOf(40), chainOf(40)];
-  expect(same.claims).toEqual(one.claims);
+  expect(same.prefixSummaries).toEqual(one.prefixSummaries);
   for (const other of [7, 16, 17]) {
     const otherwise = chainOf(40, (index) => (index === other ? entry(index, 2) : entry(index)));
     expect(otherwise.hash, `entry ${other}`).not.toBe(one.hash);
-    const differ = otherwise.claims.filter(([index, , hash]) =>
-      one.claims.every((claim) => claim[0] !== index || claim[2] !== hash),
+    const differ = otherwise.prefixSummaries.filter(([index, , hash]) =>
+      one.prefixSummaries.every((claim) => claim[0] !== index || claim[2] !== hash),
     );
     expect(differ.map(([index]) => index)).toEqual([16, 32, 40].filter((index) => index >= other));
   }
@@ -34,11 +34,11 @@ test('the hash of one Raft log entry differs from that of two entries or none', 
 });
 
 test("a Raft node's hash chain of committed entries reports its position, a few recent hashes and a few older ones", () => {
-  const indices = chainOf(2000).claims.map(([index]) => index);
+  const indices = chainOf(2000).prefixSummaries.map(([index]) => index);
   expect(indices).toEqual([
     1888, 1904, 1920, 1936, 1952, 1968, 1984, 2000, 256, 512, 768, 1024, 1280, 1536, 1792, 2000,
   ]);
-  expect(new CommitChain().claims).toEqual([]);
+  expect(new CommitChain().prefixSummaries).toEqual([]);
 });
 
 test("continuing the Raft log's hash chain from a snapshot gives the same hashes as the full log", () => {
@@ -48,5 +48,5 @@ test("continuing the Raft log's hash chain from a snapshot gives the same hashes
   resumed.resume({ index: 50, term: 1 }, half.hash);
   for (let index = 51; index <= 100; index++) resumed.extend(index, entry(index));
   expect(resumed.hash).toBe(whole.hash);
-  expect(whole.claims).toEqual(expect.arrayContaining([...resumed.claims]));
+  expect(whole.prefixSummaries).toEqual(expect.arrayContaining([...resumed.prefixSummaries]));
 });

@@ -16,7 +16,7 @@ import type { Entry } from './replicated.ts';
 /** The intervals, in log entries, at which hashes are kept. Each must divide the next. */
 const HASH_INTERVALS = [16, 256] as const;
 /** Number of positions kept per stride. */
-const POSITIONS_PER_STRIDE = 8;
+const SUMMARIES_PER_INTERVAL = 8;
 
 /** Summary of a committed log prefix: its last index, the term of that entry, and the chain hash. */
 export type PrefixSummary = readonly [index: number, term: number, hash: number];
@@ -25,7 +25,7 @@ export class CommitChain {
   #index = 0;
   #term = 0;
   #hash = 0;
-  readonly #claimsByStride: PrefixSummary[][] = HASH_INTERVALS.map(() => []);
+  readonly #summariesByInterval: PrefixSummary[][] = HASH_INTERVALS.map(() => []);
   #newestSnapshot: PrefixSummary | undefined;
 
   get hash(): number {
@@ -45,9 +45,9 @@ export class CommitChain {
     if (index % HASH_INTERVALS[0] !== 0) return;
     HASH_INTERVALS.forEach((stride, at) => {
       if (index % stride !== 0) return;
-      const passed = this.#claimsByStride[at]!;
+      const passed = this.#summariesByInterval[at]!;
       passed.push(this.#prefixSummary);
-      if (passed.length > POSITIONS_PER_STRIDE) passed.shift();
+      if (passed.length > SUMMARIES_PER_INTERVAL) passed.shift();
     });
   }
 
@@ -66,8 +66,8 @@ export class CommitChain {
   }
 
   /** The remembered positions, followed by the current one if any entry is committed. */
-  get claims(): readonly PrefixSummary[] {
-    const passed = this.#claimsByStride.flat();
+  get prefixSummaries(): readonly PrefixSummary[] {
+    const passed = this.#summariesByInterval.flat();
     return this.#index > 0 ? [...passed, this.#prefixSummary] : passed;
   }
 

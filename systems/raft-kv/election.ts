@@ -13,14 +13,14 @@
  */
 import type { NodeId, TimerId } from '../contract.ts';
 import type { Member } from './member.ts';
-import type { AskVote, VoteMessage } from './messages.ts';
+import type { RequestVoteMessage, VoteMessage } from './messages.ts';
 
 /** Slices per election timeout. The sticky period can be up to one slice longer than the timeout. */
 const TIMEOUT_SLICES = 4;
 
 export interface ElectionEvents {
   /** This node has won the election of the current term. */
-  won(): void;
+  onWon(): void;
 }
 
 export class Election {
@@ -48,11 +48,11 @@ export class Election {
   /** Called at startup. With leases the node starts sticky: it may have promised not to vote before it crashed. */
   start(): void {
     if (this.#member.settings.leaseReads) this.#startStickyPeriod();
-    else this.wait();
+    else this.waitForLeader();
   }
 
   /** Starts the election timer of a follower with no known leader. */
-  wait(): void {
+  waitForLeader(): void {
     this.#campaign = 'none';
     // Keep refusing votes even in a later term, because the previous leader's lease may still be valid.
     if (this.#stickToLeader && this.#member.settings.leaseReads) {
@@ -64,7 +64,7 @@ export class Election {
   }
 
   /** Called for each message from the leader of the current term. */
-  heardLeader(): void {
+  onLeaderMessage(): void {
     this.#campaign = 'none';
     this.#startStickyPeriod();
   }
@@ -91,10 +91,10 @@ export class Election {
   }
 
   /** Handles a pre-vote request, or a vote request of the current or an earlier term. */
-  onAskVote(from: NodeId, ask: AskVote): void {
+  onRequestVote(from: NodeId, ask: RequestVoteMessage): void {
     const member = this.#member;
     if (ask.pre) {
-      const granted = ask.term > member.term && this.#upToDate(ask);
+      const granted = ask.term > member.term && this.#isCandidateUpToDate(ask);
       // A granted pre-vote echoes the requested term, which the candidate does not treat as a new term.
       const term = granted ? ask.term : member.term;
       member.hardState.whenSaved(() => member.send(from, { type: 'vote', pre: true, term, granted }));
@@ -103,13 +103,13 @@ export class Election {
     const { term, hardState: hard } = member;
     if (ask.term === term && member.role === 'candidate') member.env.reached('two-candidates');
     const free = hard.vote === null || hard.vote === from || member.bugs.has('two-leaders-one-term');
-    const granted = ask.term === term && member.role === 'follower' && free && this.#upToDate(ask);
+    const granted = ask.term === term && member.role === 'follower' && free && this.#isCandidateUpToDate(ask);
     if (!granted) {
       hard.whenSaved(() => member.send(from, { type: 'vote', pre: false, term, granted }));
       return;
     }
     hard.set(term, from);
-    this.wait();
+    this.waitForLeader();
     hard.whenSaved(() => {
       if (member.term !== term) return;
       member.env.reached('voted');
@@ -140,14 +140,14 @@ export class Election {
 
   #startCampaign(): void {
     if (!this.#member.mayLead) {
-      this.wait();
+      this.waitForLeader();
       return;
     }
     if (this.#campaign === 'pre') this.#member.env.reached('pre-vote-lost');
     else if (this.#campaign === 'real' && this.#wasVoteRefused) this.#member.env.reached('split-vote');
     this.#member.role = 'candidate';
     this.#member.leader = null;
-    this.wait();
+    this.waitForLeader();
     if (this.#member.settings.preVote) this.#requestVotes('pre', this.#member.term + 1);
     else this.#startElection();
   }
@@ -155,7 +155,7 @@ export class Election {
   #startElection(): void {
     const { hardState: hard, env } = this.#member;
     const term = hard.term + 1;
-    this.wait();
+    this.waitForLeader();
     hard.set(term, env.id);
     this.#campaign = 'real';
     this.#votes.clear();
@@ -180,14 +180,14 @@ export class Election {
     this.#votes.add(voter);
     if (this.#member.membership.count(this.#votes) < this.#member.quorum) return;
     if (this.#campaign === 'pre') this.#startElection();
-    else this.#events.won();
+    else this.#events.onWon();
   }
 
   /**
    * Whether the candidate's log is up to date (paper §5.4.1): a later last term, or the same term and at least the same
    * length.
    */
-  #upToDate({ lastIndex, lastTerm }: AskVote): boolean {
+  #isCandidateUpToDate({ lastIndex, lastTerm }: RequestVoteMessage): boolean {
     const { log, bugs } = this.#member;
     if (bugs.has('vote-ignores-log')) return true;
     return lastTerm > log.lastTerm || (lastTerm === log.lastTerm && lastIndex >= log.lastIndex);

@@ -25,11 +25,11 @@ function parseFacts(json: Json | undefined): StatusFacts {
   const snapshot = memberOf(json, 'snapshot');
   return {
     led: listAt(json, 'led').filter((term) => typeof term === 'number'),
-    committed: listAt(json, 'committed').filter(isClaim),
-    snapshot: snapshot !== undefined && isClaim(snapshot) ? snapshot : null,
+    committed: listAt(json, 'committed').filter(isPrefixSummary),
+    snapshot: snapshot !== undefined && isPrefixSummary(snapshot) ? snapshot : null,
   };
 }
 
-function isClaim(json: Json): json is PrefixSummary {
+function isPrefixSummary(json: Json): json is PrefixSummary {
   return Array.isArray(json) && json.length === 3 && json.every((part) => typeof part === 'number');
 }

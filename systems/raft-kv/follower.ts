@@ -17,7 +17,7 @@ export class Follower {
   #verifiedIndex = 0;
   #round = 0;
   /** Whether an acknowledgement is waiting for a log sync. */
-  #ackOwed = false;
+  #isAckPending = false;
 
   constructor(member: Member) {
     this.#member = member;
@@ -45,8 +45,8 @@ export class Follower {
     this.#verifiedIndex = Math.max(this.#verifiedIndex, prevIndex + entries.length);
     this.#member.commitTo(Math.min(append.commit, this.#verifiedIndex));
     // A heartbeat only confirms leadership and needs no sync; entries are acknowledged after their sync.
-    if (append.entries.length === 0 || log.durable >= this.#verifiedIndex) this.#acknowledge();
-    else this.#ackOwed = true;
+    if (append.entries.length === 0 || log.durableIndex >= this.#verifiedIndex) this.#acknowledge();
+    else this.#isAckPending = true;
   }
 
   onSnapshot(leader: NodeId, chunk: SnapshotChunk): void {
@@ -68,15 +68,15 @@ export class Follower {
   }
 
   /** Called when the leader's snapshot is durable and installed. */
-  installed(index: number): void {
+  onSnapshotInstalled(index: number): void {
     if (this.#term !== this.#member.term) return;
     this.#verifiedIndex = Math.max(this.#verifiedIndex, index);
     this.#acknowledge();
   }
 
   /** Called when a log sync completes. */
-  flushed(): void {
-    if (this.#ackOwed && this.#term === this.#member.term) this.#acknowledge();
+  onLogFlushed(): void {
+    if (this.#isAckPending && this.#term === this.#member.term) this.#acknowledge();
   }
 
   #enterTerm(term: number): void {
@@ -84,7 +84,7 @@ export class Follower {
     this.#term = term;
     this.#verifiedIndex = 0;
     this.#round = 0;
-    this.#ackOwed = false;
+    this.#isAckPending = false;
   }
 
   /** Writes the `entries` that the log lacks. Halts and returns false if that would overwrite a committed entry. */
@@ -117,9 +117,9 @@ export class Follower {
   #acknowledge(): void {
     const member = this.#member;
     const { term, leader } = member;
-    this.#ackOwed = member.log.durable < this.#verifiedIndex;
+    this.#isAckPending = member.log.durableIndex < this.#verifiedIndex;
     if (leader === null || leader === member.env.id) return;
-    const match = Math.min(this.#verifiedIndex, member.log.durable);
+    const match = Math.min(this.#verifiedIndex, member.log.durableIndex);
     const ack: AckMessage = { type: 'ack', term, match, round: this.#round };
     if (member.hardState.isSaved) member.send(leader, ack);
     else this.#acknowledgeLater(leader, ack);

@@ -43,14 +43,14 @@ export class HardState {
     return this.#durableValue.isSaved;
   }
 
-  /** Calls `then` once all changes so far are durable: immediately, or from a later call to `completed`. */
+  /** Calls `then` once all changes so far are durable: immediately, or from a later call to `onDiskCompletion`. */
   whenSaved(then: () => void): void {
     this.#durableValue.whenSaved(then);
   }
 
   /** Handles a disk completion. Returns whether the token belongs to this file. */
-  completed(token: DiskToken): boolean {
-    return this.#durableValue.completed(token);
+  onDiskCompletion(token: DiskToken): boolean {
+    return this.#durableValue.onDiskCompletion(token);
   }
 }
 

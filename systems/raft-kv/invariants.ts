@@ -43,7 +43,7 @@ class LogsMatch implements Invariant {
   readonly #hashes = new FirstReports<string, number>();
 
   get compared(): number {
-    return this.#hashes.compared;
+    return this.#hashes.comparisonCount;
   }
 
   observe({ node, status }: NodeSample): Broken | undefined {
@@ -63,16 +63,16 @@ class LogsMatch implements Invariant {
 class CommittedEntriesSurvive implements Invariant {
   readonly name = 'committed-entries-survive';
   readonly about = 'no two nodes commit different entries at the same index';
-  readonly #claims = new FirstReports<number, PrefixSummary>();
+  readonly #committedPrefixes = new FirstReports<number, PrefixSummary>();
 
   get compared(): number {
-    return this.#claims.compared;
+    return this.#committedPrefixes.comparisonCount;
   }
 
   observe({ node, status }: NodeSample): Broken | undefined {
     for (const claim of committedPrefixesIn(status?.facts)) {
       const [index, term, hash] = claim;
-      const first = this.#claims.earlierReport(index, node, claim);
+      const first = this.#committedPrefixes.earlierReport(index, node, claim);
       if (first === undefined || (first.value[1] === term && first.value[2] === hash)) continue;
       const what =
         first.value[1] === term

@@ -42,7 +42,7 @@ export class Lease {
   }
 
   /** Records that a majority has acknowledged `round`, and therefore all earlier rounds. */
-  answered(round: number): void {
+  onRoundAcknowledged(round: number): void {
     while (this.#roundStarts.length > 0 && this.#roundStarts[0]!.round <= round)
       this.#leaseStart = this.#roundStarts.shift()!.at;
   }

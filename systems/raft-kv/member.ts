@@ -31,7 +31,7 @@ export class Member<M extends Machine = Machine> {
   readonly snapshots: Snapshots<SnapshotContent>;
   readonly machine: M;
   /** Hash of the committed entries, for comparing nodes. The protocol does not depend on it. */
-  readonly chain = new CommitChain();
+  readonly commitChain = new CommitChain();
   readonly membership: Membership;
 
   role: Role = 'follower';
@@ -89,7 +89,7 @@ export class Member<M extends Machine = Machine> {
     return this.#commitIndex;
   }
 
-  get applied(): number {
+  get appliedIndex(): number {
     return this.#appliedIndex;
   }
 
@@ -135,7 +135,7 @@ export class Member<M extends Machine = Machine> {
     this.#commitIndex = commit;
     while (this.#appliedIndex < commit) {
       const entry = this.log.at(++this.#appliedIndex);
-      if (entry !== undefined) this.chain.extend(this.#appliedIndex, entry);
+      if (entry !== undefined) this.commitChain.extend(this.#appliedIndex, entry);
       const command = entry?.[1];
       if (command) this.#onApplied(this.#appliedIndex, this.#apply(this.#appliedIndex, command));
       if (this.#appliedIndex - this.#snapshotIndex >= this.settings.snapshotEvery) this.#takeSnapshot();
@@ -143,7 +143,7 @@ export class Member<M extends Machine = Machine> {
   }
 
   /** Compacts the log after this node's own snapshot has become durable. */
-  snapshotTaken({ position }: Snapshot): void {
+  onSnapshotDurable({ position }: Snapshot): void {
     this.log.compact(position.index - Math.floor(this.settings.snapshotEvery / 2));
     this.env.reached('snapshot-taken');
   }
@@ -154,7 +154,7 @@ export class Member<M extends Machine = Machine> {
     this.snapshots.clearInbox();
     if (index <= this.#commitIndex) return false;
     this.machine.restore(state);
-    this.chain.resume({ index, term }, state.chain);
+    this.commitChain.resume({ index, term }, state.chain);
     this.#commitIndex = index;
     this.#appliedIndex = index;
     // Keep the entries after the snapshot if the log matches it (paper, figure 13, step 6).
@@ -167,7 +167,7 @@ export class Member<M extends Machine = Machine> {
   }
 
   #takeSnapshot(): void {
-    if (this.snapshots.busy) return;
+    if (this.snapshots.isWriting) return;
     const index = this.bugs.has('snapshot-loses-tail') ? this.#commitIndex : this.#appliedIndex;
     this.#snapshotIndex = index;
     const position = { index, term: this.log.termAt(index) ?? 0 };
@@ -176,7 +176,7 @@ export class Member<M extends Machine = Machine> {
     const isLost = membership.isFixed || this.bugs.has('snapshot-loses-members');
     const state: SnapshotContent = {
       ...this.machine.dump(),
-      chain: this.chain.snapshotAt(position),
+      chain: this.commitChain.snapshotAt(position),
       ...(!isLost && { members }),
     };
     membership.restore(index, members, true);
@@ -190,7 +190,7 @@ export class Member<M extends Machine = Machine> {
 
   #resumeFrom({ index, term }: Position, state: SnapshotContent): void {
     this.machine.restore(state);
-    this.chain.resume({ index, term }, state.chain);
+    this.commitChain.resume({ index, term }, state.chain);
     this.#commitIndex = index;
     this.#appliedIndex = index;
     this.#snapshotIndex = index;

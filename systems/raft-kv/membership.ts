@@ -39,7 +39,7 @@ export class Membership {
   }
 
   /** Log index of the latest configuration. */
-  get changedAt(): number {
+  get lastChangeIndex(): number {
     return this.#latest.index;
   }
 

@@ -7,7 +7,7 @@ import { isCount, isList, isObject } from '../../history/json.ts';
 import type { Entry } from './replicated.ts';
 
 /** RequestVote. With `pre`, only asks whether the vote would be granted, and `term` is the proposed term. */
-export type AskVote = {
+export type RequestVoteMessage = {
   readonly type: 'ask-vote';
   readonly pre: boolean;
   readonly term: number;
@@ -81,7 +81,7 @@ export type SnapshotAck = {
 };
 
 export type Message =
-  | AskVote
+  | RequestVoteMessage
   | VoteMessage
   | AppendMessage
   | AckMessage
@@ -91,8 +91,8 @@ export type Message =
 
 /** Size limits, above anything that a correct leader sends. */
 const MAX_ENTRIES = 65_536;
-const MAX_CHUNK = 1_048_576;
-const MAX_SNAPSHOT = 268_435_456;
+const MAX_CHUNK_SIZE = 1_048_576;
+const MAX_SNAPSHOT_SIZE = 268_435_456;
 
 type IsEntry = (json: Json) => json is Entry;
 
@@ -130,10 +130,10 @@ function isValidMessage(json: { readonly [key: string]: Json }, isEntry: IsEntry
       return (
         isCount(json.index) &&
         isCount(json.size) &&
-        json.size <= MAX_SNAPSHOT &&
+        json.size <= MAX_SNAPSHOT_SIZE &&
         isCount(json.offset) &&
         typeof json.data === 'string' &&
-        json.data.length <= MAX_CHUNK &&
+        json.data.length <= MAX_CHUNK_SIZE &&
         isCount(json.round)
       );
     case 'snapshot-ack':

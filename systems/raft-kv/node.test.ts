@@ -147,7 +147,7 @@ test('the leader keeps at most maxInFlight appends pending for a partitioned fol
   const leader = leaderOf(cluster);
   const slow = cluster.nodes.find((id) => id !== leader)!;
   const sent = { entries: 0 };
-  cluster.onArriving = ({ link, parcel }) => {
+  cluster.onArriving = ({ link, inFlightMessage: parcel }) => {
     const text = JSON.stringify(parcel.message.json);
     if (link.from === leader && link.to === slow && !text.includes('"entries":[]')) sent.entries++;
   };
@@ -176,7 +176,7 @@ test('a node halts if its disk fails', () => {
   const leader = leaderOf(cluster);
   cluster.getNode(leader).disk.setFault = { kind: 'fail' };
   requestFromLeader(cluster, { f: 'register' });
-  expect(cluster.halted(leader)).toBe('the disk failed: EIO: i/o error');
+  expect(cluster.haltReason(leader)).toBe('the disk failed: EIO: i/o error');
   cluster.queue.run(2000);
   expect(requestFromLeader(cluster, { f: 'register' })).toHaveProperty('ok');
 });
@@ -205,7 +205,7 @@ test('a sync that began before the log was truncated does not make the new entri
       now: () => 0,
       duration: () => 1,
       schedule: (_time, finish) => finishes.push(finish),
-      complete: ({ token }) => log.completed(token),
+      complete: ({ token }) => log.onDiskCompletion(token),
       fail: ({ error }) => expect(error).toBeUndefined(),
     }),
     raftEntries,
@@ -220,8 +220,8 @@ test('a sync that began before the log was truncated does not make the new entri
     [2, null],
   ]);
   finishes.shift()!();
-  expect(log.durable).toBe(1);
+  expect(log.durableIndex).toBe(1);
   log.sync();
   finishes.shift()!();
-  expect(log.durable).toBe(3);
+  expect(log.durableIndex).toBe(3);
 });

@@ -43,9 +43,9 @@ export abstract class RaftNode<M extends Machine = Machine> implements Node {
     this.env = env;
     this.#entries = replicated.entries;
     this.member = new Member(env, settings, bugs, replicated, (index, outcome) =>
-      this.proposals.applied(index, outcome),
+      this.proposals.onApplied(index, outcome),
     );
-    this.#election = new Election(this.member, { won: () => this.#becomeLeader() });
+    this.#election = new Election(this.member, { onWon: () => this.#becomeLeader() });
     this.#follower = new Follower(this.member);
     this.#replication = new Replication(this.member);
     this.proposals = new Proposals(this.member, this.#replication);
@@ -65,7 +65,7 @@ export abstract class RaftNode<M extends Machine = Machine> implements Node {
       this.env.halt(error.message);
       return;
     }
-    const { term, applied, log } = this.member;
+    const { term, appliedIndex: applied, log } = this.member;
     this.env.log('started', { term, applied, logStart: log.start.index, logEnd: log.lastIndex });
     this.#election.start();
   }
@@ -118,7 +118,7 @@ export abstract class RaftNode<M extends Machine = Machine> implements Node {
     // Two concurrent changes could have disjoint majorities. The same applies to a change in this term and one from an
     // earlier leader, until an entry of this term is committed.
     const isSettled =
-      !this.#isChangingMembership && membership.changedAt <= commit && log.termAt(commit) === term;
+      !this.#isChangingMembership && membership.lastChangeIndex <= commit && log.termAt(commit) === term;
     if (!isSettled && !bugs.has('changes-overlap')) return answer({ refused: 'later' });
     const next = isMember ? [...members, node] : members.filter((member) => member !== node);
     this.env.log('changes members', { to: next });
@@ -134,31 +134,31 @@ export abstract class RaftNode<M extends Machine = Machine> implements Node {
       this.env.halt(`the disk failed: ${error}`);
       return;
     }
-    if (this.member.hardState.completed(token)) return;
-    const written = this.member.snapshots.completed(token);
+    if (this.member.hardState.onDiskCompletion(token)) return;
+    const written = this.member.snapshots.onDiskCompletion(token);
     if (written?.install !== undefined) {
       if (this.member.install(written.snapshot, written.install))
-        this.env.log('installed a snapshot', { index: this.member.applied });
-      this.#follower.installed(written.snapshot.position.index);
-    } else if (written !== undefined) this.member.snapshotTaken(written.snapshot);
-    else if (this.member.log.completed(token)) this.#logFlushed();
+        this.env.log('installed a snapshot', { index: this.member.appliedIndex });
+      this.#follower.onSnapshotInstalled(written.snapshot.position.index);
+    } else if (written !== undefined) this.member.onSnapshotDurable(written.snapshot);
+    else if (this.member.log.onDiskCompletion(token)) this.#logFlushed();
   }
 
   status(): NodeStatus {
-    const { role, term, leader, log, commit, applied } = this.member;
+    const { role, term, leader, log, commit, appliedIndex: applied } = this.member;
     return { role, term, leader, logEnd: log.lastIndex, commit, applied, facts: this.#statusFacts() };
   }
 
   #statusFacts(): StatusFacts {
-    const { chain } = this.member;
-    return { led: [...this.#termsLed], committed: chain.claims, snapshot: chain.snapshot ?? null };
+    const { commitChain: chain } = this.member;
+    return { led: [...this.#termsLed], committed: chain.prefixSummaries, snapshot: chain.snapshot ?? null };
   }
 
   #dispatch(from: NodeId, message: Message): void {
     const { member } = this;
     switch (message.type) {
       case 'ask-vote':
-        this.#election.onAskVote(from, message);
+        this.#election.onRequestVote(from, message);
         return;
       case 'vote':
         this.#election.onVote(from, message);
@@ -203,8 +203,8 @@ export abstract class RaftNode<M extends Machine = Machine> implements Node {
     if (leader !== null && leader !== member.leader) this.env.log('follows', { leader, term });
     member.leader = leader;
     if (led) this.#stepDown();
-    if (leader !== null) this.#election.heardLeader();
-    else this.#election.wait();
+    if (leader !== null) this.#election.onLeaderMessage();
+    else this.#election.waitForLeader();
   }
 
   #stepDown(): void {
@@ -244,7 +244,7 @@ export abstract class RaftNode<M extends Machine = Machine> implements Node {
     if (member.role === 'leader') {
       this.#replication.advanceCommit();
       this.reads.advance();
-    } else this.#follower.flushed();
+    } else this.#follower.onLogFlushed();
   }
 }
 

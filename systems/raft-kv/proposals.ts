@@ -31,7 +31,7 @@ export class Proposals {
       return;
     }
     this.#queuedCommands.push({ command, answer });
-    if (!log.flushing) this.flush();
+    if (!log.isFlushing) this.flush();
   }
 
   /** Appends the queued commands to the log and starts replicating them. */
@@ -52,7 +52,7 @@ export class Proposals {
     this.#replication.push();
   }
 
-  applied(index: number, outcome: Outcome): void {
+  onApplied(index: number, outcome: Outcome): void {
     if (this.#pending.size === 0) return; // a follower never has pending proposals
     const answer = this.#pending.get(index);
     if (answer === undefined) return;

@@ -48,7 +48,7 @@ export class Reads {
   advance(): void {
     for (;;) {
       if (this.#roundInProgress !== undefined) {
-        if (!this.#replication.confirmed(this.#roundInProgress.round)) return;
+        if (!this.#replication.isRoundConfirmed(this.#roundInProgress.round)) return;
         const { reads } = this.#roundInProgress;
         this.#roundInProgress = undefined;
         for (const read of reads) read();

@@ -50,7 +50,7 @@ export class Replication {
   #round = 0;
   #hasReachedFigure8 = false;
   /** This node's own contribution to a majority: 1, or 0 once its removal is in the log. */
-  #ownVote = 1;
+  #ownQuorumWeight = 1;
 
   constructor(member: Member) {
     this.#member = member;
@@ -83,7 +83,7 @@ export class Replication {
   /** Recomputes which nodes count towards a majority. */
   membersChanged(): void {
     const { membership, bugs, env } = this.#member;
-    this.#ownVote = membership.has(env.id) ? 1 : 0;
+    this.#ownQuorumWeight = membership.has(env.id) ? 1 : 0;
     for (const progress of this.#allProgress)
       progress.isVoter = membership.has(progress.peer) || bugs.has('outsiders-count');
   }
@@ -111,21 +111,22 @@ export class Replication {
   }
 
   /** Returns whether a majority has acknowledged `round` or a later round. */
-  confirmed(round: number): boolean {
-    let count = this.#ownVote;
+  isRoundConfirmed(round: number): boolean {
+    let count = this.#ownQuorumWeight;
     for (const progress of this.#allProgress) if (progress.isVoter && progress.round >= round) count++;
     return count >= this.#member.quorum;
   }
 
   #newestConfirmedRound(): number {
     let newest = 0;
-    for (const { round } of this.#allProgress) if (round > newest && this.confirmed(round)) newest = round;
+    for (const { round } of this.#allProgress)
+      if (round > newest && this.isRoundConfirmed(round)) newest = round;
     return newest;
   }
 
   /** Returns whether a majority has replied since the previous call (thesis §6.2). */
   quorumActive(): boolean {
-    let count = this.#ownVote;
+    let count = this.#ownQuorumWeight;
     for (const progress of this.#allProgress) {
       if (progress.isVoter && progress.active) count++;
       progress.active = false;
@@ -184,7 +185,7 @@ export class Replication {
   /** Advances the commit index after entries have become durable on this node or a follower. */
   advanceCommit(): void {
     const member = this.#member;
-    const onMajority = this.#heldByMajority();
+    const onMajority = this.#majorityMatchIndex();
     if (onMajority <= member.commit) return;
     // Paper §5.4.2 and Figure 8: replication on a majority commits an entry of the current term, and all entries before
     // it. It does not commit an entry of an earlier term, which a later leader can still overwrite.
@@ -200,16 +201,16 @@ export class Replication {
   }
 
   /** Returns the highest index that is durable on a majority. */
-  #heldByMajority(): number {
+  #majorityMatchIndex(): number {
     let greatest = 0;
     for (const { match } of this.#allProgress)
       if (match > greatest && this.#replicaCountAt(match) >= this.#member.quorum) greatest = match;
-    const own = this.#member.log.durable;
+    const own = this.#member.log.durableIndex;
     return own > greatest && this.#replicaCountAt(own) >= this.#member.quorum ? own : greatest;
   }
 
   #replicaCountAt(index: number): number {
-    let count = this.#member.log.durable >= index ? this.#ownVote : 0;
+    let count = this.#member.log.durableIndex >= index ? this.#ownQuorumWeight : 0;
     for (const { match, isVoter } of this.#allProgress) if (isVoter && match >= index) count++;
     return count;
   }
@@ -226,7 +227,7 @@ export class Replication {
     // Ignore rounds that have not started: a correct follower cannot have seen them.
     if (round > progress.round && round <= this.#round) {
       progress.round = round;
-      if (this.#member.settings.leaseReads) this.lease.answered(this.#newestConfirmedRound());
+      if (this.#member.settings.leaseReads) this.lease.onRoundAcknowledged(this.#newestConfirmedRound());
     }
     return progress;
   }

@@ -12,7 +12,7 @@ import type { Command } from './entry.ts';
 import type { Mark } from './marks.ts';
 
 /** Maximum length that a value can reach through appends. */
-const MAX_GROWN_VALUE = 1_048_576;
+const MAX_APPENDED_VALUE_LENGTH = 1_048_576;
 
 /** Snapshot format: `[key, value]` pairs, and `[session, seq, outcome]` rows, least recently used first. */
 export type State = {
@@ -47,7 +47,7 @@ export class StateMachine {
       return seq === session.seq ? session.outcome : { refused: 'stale-request' };
     }
     const outcome = this.#execute(command);
-    this.#sessions.applied(id, seq, outcome);
+    this.#sessions.recordOutcome(id, seq, outcome);
     return outcome;
   }
 
@@ -78,7 +78,7 @@ export class StateMachine {
         return { ok: null };
       case 'append': {
         const grown = (this.#values.get(key) ?? '') + command[4];
-        if (grown.length > MAX_GROWN_VALUE) return { refused: 'value-too-large' };
+        if (grown.length > MAX_APPENDED_VALUE_LENGTH) return { refused: 'value-too-large' };
         this.#values.set(key, grown);
         return { ok: null };
       }

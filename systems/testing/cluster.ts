@@ -22,13 +22,13 @@ export interface ClusterOptions extends Pick<SimOptions, 'onLog' | 'onMark' | 'h
 /** A message between two nodes that has reached the receiving end of its link. */
 export interface ArrivingMessage {
   readonly link: LinkState;
-  readonly parcel: MessageInFlight;
+  readonly inFlightMessage: MessageInFlight;
 }
 
 export class Cluster extends SimHost {
-  /** If true, messages between nodes wait in `held` until the test delivers them. */
+  /** If true, messages between nodes wait in `heldMessages` until the test delivers them. */
   isHoldingMessages = false;
-  readonly held: ArrivingMessage[] = [];
+  readonly heldMessages: ArrivingMessage[] = [];
   /** Called for each message between nodes when the message arrives or a cut link drops it. */
   onArriving: ((arriving: ArrivingMessage) => void) | undefined;
   readonly #system: System;
@@ -59,18 +59,18 @@ export class Cluster extends SimHost {
     this.network.interceptArrival = (link, parcel) => {
       const isBetweenNodes = link.from !== CLIENTS && link.to !== CLIENTS;
       if (!isBetweenNodes) this.network.admit(link, parcel);
-      else if (this.isHoldingMessages) this.held.push({ link, parcel });
-      else this.admit({ link, parcel });
+      else if (this.isHoldingMessages) this.heldMessages.push({ link, inFlightMessage: parcel });
+      else this.admit({ link, inFlightMessage: parcel });
     };
   }
 
   admit(arriving: ArrivingMessage): void {
     this.onArriving?.(arriving);
-    this.network.admit(arriving.link, arriving.parcel);
+    this.network.admit(arriving.link, arriving.inFlightMessage);
   }
 
   /** Returns the reason why the node halted, or undefined if it has not halted. */
-  halted(id: NodeId): string | undefined {
+  haltReason(id: NodeId): string | undefined {
     return this.state(id) === 'halted' ? this.#haltReasons.get(id) : undefined;
   }
 

@@ -123,7 +123,7 @@ export abstract class Fuzz {
       violations: this.#monitor.violations,
       broken,
       live,
-      halted: cluster.nodes.flatMap((id) => cluster.halted(id) ?? []),
+      halted: cluster.nodes.flatMap((id) => cluster.haltReason(id) ?? []),
       marks: cluster.marks,
       history: this.#history,
       log: this.#log,
@@ -213,7 +213,7 @@ export abstract class Fuzz {
     const { cluster, random } = this;
     switch (name) {
       case 'split':
-        this.cutOff(cluster.nodes.filter(() => random.next() < 0.5));
+        this.isolateNodes(cluster.nodes.filter(() => random.next() < 0.5));
         break;
       case 'cutLinks':
         this.#cutRandomLinks(0.3, ({ from, to }) => from !== CLIENTS && to !== CLIENTS);
@@ -254,7 +254,7 @@ export abstract class Fuzz {
     );
   }
 
-  protected cutOff(some: readonly NodeId[]): void {
+  protected isolateNodes(some: readonly NodeId[]): void {
     const others = this.cluster.nodes.filter((id) => !some.includes(id));
     this.cluster.partition(some, others);
   }

@@ -98,7 +98,7 @@ export abstract class TranscriptPlayer implements Player {
       onLog: (node, event, data) => this.print(`${node} ${event}${formatFields(data)}`),
       onMark: (node, mark) => this.onMark(node, mark),
     });
-    this.#cluster.onArriving = ({ link: { from, to, cut }, parcel }) => {
+    this.#cluster.onArriving = ({ link: { from, to, cut }, inFlightMessage: parcel }) => {
       const text = this.#isVerbose ? this.describeMessage(parcel.message.json) : undefined;
       if (text !== undefined) this.onMessage(`${from}>${to} ${text}${cut === undefined ? '' : '  (lost)'}`);
     };

@@ -41,13 +41,13 @@ function isCommand(json: Json | undefined): json is Command {
 }
 
 /** Estimated size of a step in characters. */
-const STEP_SIZE = 16;
+const ESTIMATED_STEP_CHARS = 16;
 
 export const txnEntries: EntryKind<Entry> = {
   isEntry: (json): json is Entry =>
     isList(json) && json.length === 2 && isCount(json[0]) && (json[1] === null || isCommand(json[1])),
   size: ([, any]) => {
     const command = any as Command | null; // validated by `is`
-    return command?.[0] === 'txn' ? STEP_SIZE * command[5].length : 0;
+    return command?.[0] === 'txn' ? ESTIMATED_STEP_CHARS * command[5].length : 0;
   },
 };

@@ -81,7 +81,7 @@ export class TxnNode extends RaftNode<TxnMachine> {
         this.env.reply(id, refusal);
         return;
       }
-      const { machine, applied, term } = this.member;
+      const { machine, appliedIndex: applied, term } = this.member;
       const { isolation } = this.#settings;
       const transaction = new Transaction(request, machine.store, applied, { isolation, bugs: this.#bugs });
       this.#continueTransaction({ id, request, transaction, term, triesLeft, previousSteps: before });
@@ -94,7 +94,7 @@ export class TxnNode extends RaftNode<TxnMachine> {
     const { id, transaction, term, previousSteps } = running;
     if (this.member.term !== term || this.member.role !== 'leader') {
       const isMoved = this.#bugs.has('snapshot-renewed-at-failover') && readsOnly(running.request.steps);
-      if (isMoved) transaction.switchSnapshot(this.member.applied);
+      if (isMoved) transaction.switchSnapshot(this.member.appliedIndex);
       else if (!this.#isForAnyNode(running.request)) {
         this.#markingEnv.reached('ended-by-failover');
         this.env.reply(id, { refused: 'not-leader', leader: this.member.leader });
@@ -115,14 +115,14 @@ export class TxnNode extends RaftNode<TxnMachine> {
         return;
       }
     }
-    if (readsOnly(running.request.steps)) this.env.reply(id, { ok: transaction.answer });
+    if (readsOnly(running.request.steps)) this.env.reply(id, { ok: transaction.stepResults });
     else this.#commit(running);
   }
 
   #commit({ id, request, transaction, triesLeft }: RunningTransaction): void {
     const isLast = triesLeft === 1;
     const isAnswered = this.#bugs.has('answer-before-commit');
-    if (isAnswered) this.env.reply(id, { ok: transaction.answer });
+    if (isAnswered) this.env.reply(id, { ok: transaction.stepResults });
     this.proposals.add(transaction.commit(isLast), (response) => {
       if (isAnswered) return;
       const isConflict = 'refused' in response && response.refused === 'conflict';
@@ -132,7 +132,7 @@ export class TxnNode extends RaftNode<TxnMachine> {
         return;
       }
       this.#markingEnv.reached('tried-again');
-      const before = this.#bugs.has('retry-keeps-reads') ? transaction.answer : undefined;
+      const before = this.#bugs.has('retry-keeps-reads') ? transaction.stepResults : undefined;
       this.#beginTransaction(id, request, triesLeft - 1, before);
     });
   }

@@ -50,12 +50,12 @@ export class TxnMachine implements Machine {
       this.#env.reached('dedup-hit');
       return seq === session.seq ? session.outcome : { refused: 'stale-request' };
     }
-    const changed = guards.find(([key, position]) => this.store.newest(key).position !== position);
+    const changed = guards.find(([key, position]) => this.store.newestVersion(key).position !== position);
     const commits = changed === undefined;
     if (commits || this.#bugs.has('abort-leaves-writes')) this.#write(index, steps, changed?.[0]);
     const outcome: Outcome = commits ? { ok: steps } : { refused: 'conflict' };
     // Do not record a conflict that will be retried: the retry uses the same sequence number.
-    if (commits || isLast === 1) this.#sessions.applied(id, seq, outcome);
+    if (commits || isLast === 1) this.#sessions.recordOutcome(id, seq, outcome);
     return outcome;
   }
 
@@ -79,7 +79,7 @@ export class TxnMachine implements Machine {
     for (const step of steps) {
       const [f, key] = step;
       if (key === until) return;
-      if (f !== 'r') this.store.write(key, index, valueAfterWrite(step, this.store.newest(key).value));
+      if (f !== 'r') this.store.write(key, index, valueAfterWrite(step, this.store.newestVersion(key).value));
     }
   }
 
@@ -89,7 +89,7 @@ export class TxnMachine implements Machine {
     const [first] = rows.find(([, position]) => position === last) ?? [];
     return rows.map((row) => {
       if (row[1] !== last || row[0] === first) return row;
-      const { position, value } = this.store.asOf(row[0], last - 1);
+      const { position, value } = this.store.versionAt(row[0], last - 1);
       return [row[0], position, value];
     });
   }

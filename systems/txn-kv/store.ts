@@ -24,15 +24,15 @@ export class Store {
   #newestPosition = 0;
 
   /** The oldest log position at which the state can be read. */
-  get oldest(): number {
+  get oldestReadablePosition(): number {
     return Math.max(this.#restoredIndex, this.#newestPosition - RETAINED_POSITIONS);
   }
 
-  newest(key: string): Version {
+  newestVersion(key: string): Version {
     return this.#versions.get(key)?.at(-1) ?? ABSENT_VERSION;
   }
 
-  asOf(key: string, position: number): Version {
+  versionAt(key: string, position: number): Version {
     return this.#versions.get(key)?.findLast((version) => version.position <= position) ?? ABSENT_VERSION;
   }
 
@@ -42,7 +42,7 @@ export class Store {
     // A transaction that writes a key twice leaves one version.
     if (versions.at(-1)?.position === position) versions.pop();
     versions.push({ position, value });
-    while (versions.length > 1 && versions[1]!.position <= this.oldest) versions.shift();
+    while (versions.length > 1 && versions[1]!.position <= this.oldestReadablePosition) versions.shift();
     this.#versions.set(key, versions);
   }
 

@@ -31,8 +31,8 @@ export class Transaction {
   readonly #store: Store;
   readonly #isolation: Isolation;
   readonly #bugs: Bugs;
-  readonly #answeredSteps: Step[] = [];
-  readonly #guards = new Map<string, number>();
+  readonly #stepResults: Step[] = [];
+  readonly #commitConditions = new Map<string, number>();
   /** This transaction's own writes, by key. */
   readonly #ownWrites = new Map<string, Json>();
   #snapshot: number;
@@ -51,16 +51,16 @@ export class Transaction {
   }
 
   get isDone(): boolean {
-    return this.#answeredSteps.length === this.#request.steps.length;
+    return this.#stepResults.length === this.#request.steps.length;
   }
 
-  get answer(): readonly Step[] {
-    return this.#answeredSteps;
+  get stepResults(): readonly Step[] {
+    return this.#stepResults;
   }
 
   /** Whether the versions in this transaction's snapshot are no longer retained. */
   get isTooOld(): boolean {
-    return this.#isolation !== 'read-committed' && this.#snapshot < this.#store.oldest;
+    return this.#isolation !== 'read-committed' && this.#snapshot < this.#store.oldestReadablePosition;
   }
 
   /** Returns this transaction's uncommitted value for `key`, if any. */
@@ -78,39 +78,39 @@ export class Transaction {
    * of an earlier attempt, and is set only by a seeded bug.
    */
   step(uncommitted: UncommittedReader, before: readonly Step[] | undefined): boolean {
-    const step = this.#request.steps[this.#answeredSteps.length]!;
+    const step = this.#request.steps[this.#stepResults.length]!;
     const [f, key] = step;
     const own = this.#ownWrites.get(key);
     const seen = this.#visibleVersion(key);
     if (f === 'r') {
-      const value = before?.[this.#answeredSteps.length]?.[2] ?? own ?? uncommitted(key) ?? seen.value;
-      this.#answeredSteps.push([f, key, value]);
+      const value = before?.[this.#stepResults.length]?.[2] ?? own ?? uncommitted(key) ?? seen.value;
+      this.#stepResults.push([f, key, value]);
       if (this.#isolation === 'serializable' && !this.#bugs.has('reads-unchecked'))
         this.#addCommitCondition(key, seen);
       return own !== undefined;
     }
     this.#addCommitCondition(key, seen);
     this.#ownWrites.set(key, valueAfterWrite(step, own ?? seen.value));
-    this.#answeredSteps.push(step);
+    this.#stepResults.push(step);
     return false;
   }
 
   /** Returns the log command for the commit. `isLast` is false if a conflict will be retried. */
   commit(isLast: boolean): Command {
     const { session, seq } = this.#request;
-    const guards = [...this.#guards].filter(
+    const guards = [...this.#commitConditions].filter(
       ([, position]) => position > 0 || !this.#bugs.has('new-keys-unchecked'),
     ) satisfies readonly CommitCondition[];
-    return ['txn', session, seq, isLast ? 1 : 0, guards, this.#answeredSteps];
+    return ['txn', session, seq, isLast ? 1 : 0, guards, this.#stepResults];
   }
 
   #visibleVersion(key: string): Version {
     const moves = this.#isolation === 'read-committed' || this.#bugs.has('snapshot-moves');
-    return moves ? this.#store.newest(key) : this.#store.asOf(key, this.#snapshot);
+    return moves ? this.#store.newestVersion(key) : this.#store.versionAt(key, this.#snapshot);
   }
 
   /** Keeps only the first guard for a key: under read committed, later steps may see newer versions. */
   #addCommitCondition(key: string, { position }: Version): void {
-    if (!this.#guards.has(key)) this.#guards.set(key, position);
+    if (!this.#commitConditions.has(key)) this.#commitConditions.set(key, position);
   }
 }

@@ -41,7 +41,7 @@ class LogGenerator implements Generator {
   readonly #sendTargets: { readonly key: string; sends: number }[];
   /** The consumer state of each process. */
   readonly #consumers = new Map<number, ConsumerState>();
-  readonly #processOf = new WeakMap<Invocation, number>();
+  readonly #processByInvocation = new WeakMap<Invocation, number>();
   /** The acknowledged offsets of every key that was sent to. */
   readonly #offsets = new Map<string, Json[]>();
   #keys = 0;
@@ -58,7 +58,7 @@ class LogGenerator implements Generator {
     const f = this.#weights.draw(this.#random);
     const invocation =
       f === 'send' ? this.#send() : this.#consumerInvocation(f, this.#consumers.get(process));
-    this.#processOf.set(invocation, process);
+    this.#processByInvocation.set(invocation, process);
     return invocation;
   }
 
@@ -70,7 +70,7 @@ class LogGenerator implements Generator {
     const { f, key = '' } = invocation;
     if (type !== 'ok') return;
     if (f === 'send' && isList(value)) this.#offsets.get(key)?.push(value[0] ?? null);
-    const process = this.#processOf.get(invocation);
+    const process = this.#processByInvocation.get(invocation);
     if (process === undefined) return;
     if (f === 'assign')
       this.#consumers.set(process, { keys: invocation.value as string[], hasMessages: false, isDone: false });

@@ -170,7 +170,7 @@ export class EqualRule extends FieldRule {
   }
 
   get compared(): number {
-    return this.#values.compared;
+    return this.#values.comparisonCount;
   }
 
   protected compare(value: Json, within: string, claim: CitedObservation): Broken | undefined {

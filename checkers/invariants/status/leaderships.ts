@@ -6,7 +6,7 @@
 import type { Observation } from './observation.ts';
 
 /** How long a node must claim a term in which it was a follower, in ns. */
-const LONG_CLAIM = 2e9;
+const MIN_LEADER_CLAIM_NS = 2e9;
 
 interface NodeResponses {
   readonly last: Observation;
@@ -43,7 +43,7 @@ export class Leaderships {
 
   /** A term that only lags behind catches up once the leader commits, and its real leader steps down before long. */
   #isClaimLasting(claim: Observation, now: Observation): boolean {
-    const due = claim.time + LONG_CLAIM;
+    const due = claim.time + MIN_LEADER_CLAIM_NS;
     if (now.time < due) return false;
     if ((now.status.commit ?? 0) > (claim.status.commit ?? 0)) return true;
     return [...this.#responses.values()].some(

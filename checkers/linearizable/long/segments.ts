@@ -6,7 +6,7 @@ import type { CheckOptions, ChosenAlgorithm, Model, UnknownReason } from 'porcup
 import type { Op } from '../../../history/op.ts';
 import { Pairing } from '../../pairing.ts';
 import { OperationReader, type NullReads, type Output } from '../operations.ts';
-import { Tail, type KeyModel, type TailOperation } from './tail.ts';
+import { HistoryTail, type KeyModel, type TailOperation } from './tail.ts';
 
 export interface SegmentOptions extends Pick<CheckOptions, 'memory' | 'algorithm' | 'signal'> {
   /** Operations per segment. */
@@ -32,13 +32,13 @@ export interface KeyProgress {
 }
 
 interface KeyState extends KeyProgress {
-  readonly tail: Tail;
+  readonly tail: HistoryTail;
   hasChanged: boolean;
 }
 
 const DEFAULT_ALGORITHM: ChosenAlgorithm = { name: 'zones', why: 'it is tried first' };
-const MAX_MARGIN = 32;
-const MIN_UNKNOWNS = 16;
+const MAX_EXTRA_RETAINED_OPERATIONS = 32;
+const MIN_RETAINED_UNKNOWNS = 16;
 /** The maximum number of segments for which a pending invocation keeps its key's earlier operations in memory. */
 const MAX_PENDING_SEGMENTS = 3;
 
@@ -116,7 +116,7 @@ export class Segments {
       algorithm: DEFAULT_ALGORITHM,
       failure: undefined,
       reason: undefined,
-      tail: new Tail(this.#model.init()),
+      tail: new HistoryTail(this.#model.init()),
       hasChanged: false,
     };
     this.#keys.set(label, key);
@@ -147,9 +147,9 @@ export class Segments {
       this.#model,
       open.flatMap((invocation) => this.#toPendingOperation(invocation, undefined, Infinity) ?? []),
       {
-        horizon: expected.reduce((oldest, { index }) => Math.min(oldest, index), Infinity),
-        margin: Math.min(MAX_MARGIN, share >> 3),
-        unknowns: Math.max(MIN_UNKNOWNS, share),
+        oldestPendingIndex: expected.reduce((oldest, { index }) => Math.min(oldest, index), Infinity),
+        extraOperations: Math.min(MAX_EXTRA_RETAINED_OPERATIONS, share >> 3),
+        unknowns: Math.max(MIN_RETAINED_UNKNOWNS, share),
       },
       // Give each key at most half of the remaining time, so that one hard key cannot use it all.
       { ...options, timeout: timeLeft() / (this.#keys.size > 1 ? 2 : 1) },

@@ -23,17 +23,17 @@ export interface TailOperation extends Operation<Input, Output> {
 
 export interface RetentionLimits {
   /** Index of the oldest invocation that is still expected to complete; `Infinity` if there is none. */
-  readonly horizon: number;
+  readonly oldestPendingIndex: number;
   /** Number of operations to keep in addition to those that later operations are likely to reorder. */
-  readonly margin: number;
+  readonly extraOperations: number;
   /** Maximum number of unobserved operations of unknown outcome to keep. The newest are kept. */
   readonly unknowns: number;
 }
 
 /** If no operation reveals the state, the prefix is discarded anyway once the tail is this long. */
-const MAX_WITHOUT_ANCHOR = 1024;
+const MAX_TAIL_LENGTH = 1024;
 
-export class Tail {
+export class HistoryTail {
   #state: unknown;
   #operations: TailOperation[] = [];
 
@@ -89,13 +89,13 @@ export class Tail {
 function prefixLength(
   model: KeyModel,
   order: readonly TailOperation[],
-  { horizon, margin }: RetentionLimits,
+  { oldestPendingIndex: horizon, extraOperations: margin }: RetentionLimits,
 ): number {
   const anchor = order.findLast(({ input, output, return: end }) => {
     const kind = end < horizon ? model.effect?.(input, output)?.kind : undefined;
     return kind === 'read' || kind === 'write' || kind === 'cas';
   });
-  const limit = anchor?.call ?? (order.length > MAX_WITHOUT_ANCHOR ? horizon : -Infinity);
+  const limit = anchor?.call ?? (order.length > MAX_TAIL_LENGTH ? horizon : -Infinity);
   const first = order.findIndex(({ call, return: end }) => (end === Infinity ? call : end) >= limit);
   let length = Math.max(0, (first < 0 ? order.length : first) - margin);
   while (length > 0 && order[length - 1]!.return === Infinity) length--;

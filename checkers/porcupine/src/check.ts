@@ -9,7 +9,7 @@ import type { Replay } from './replay.ts';
 import type { CheckedHistory, CheckedPartition, CheckOptions, ChosenAlgorithm } from './result.ts';
 import { rowsWithCapacity, ROW_BYTES, rowsOf, MAX_EAGER_PARTITIONS, type Rows } from './rows.ts';
 import { Scratch, withScratch } from './scratch.ts';
-import { inMemoryOrder, split, splitBefore, type LazyPartition, type Split } from './split.ts';
+import { inMemoryOrder, split, splitFromPartitions, type LazyPartition, type Split } from './split.ts';
 import { STATE_BYTES } from './states.ts';
 import { decideInTimeSlices } from './turns.ts';
 import { BYTES_PER_OPERATION } from './zones/history.ts';
@@ -47,7 +47,7 @@ export function checkPartitions<S, I, O>(
   options: CheckOptions = {},
 ): CheckedHistory {
   const start = performance.now();
-  return check(model, splitBefore(partitions), options, start);
+  return check(model, splitFromPartitions(partitions), options, start);
 }
 
 /** Like `checkOperations`, for a `Recording`, whose operations were already processed as they arrived. */

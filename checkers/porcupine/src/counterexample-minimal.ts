@@ -24,7 +24,7 @@ const MAX_EXAMINED_OPERATIONS = 2_000_000;
 /** Maximum number of context operations. More would not help a reader. */
 const MAX_CONTEXT_OPERATIONS = 8;
 /** The number of recent state changes with which a failed cas is first tried. */
-const RECENT_CHANGES = 8;
+const RECENT_CHANGE_COUNT = 8;
 
 export interface MinimalCounterexample<I, O> {
   readonly needed: readonly Operation<I, O>[];
@@ -60,7 +60,7 @@ class MinimalSearch<S, I, O> {
     this.#knownOperations = operations
       .filter((operation) => !isUnknown(operation) && operation.id !== blocked.id)
       .sort((a, b) => b.return - a.return);
-    if (model.collection) this.#knownOperations = byElement(model.collection, this.#knownOperations);
+    if (model.collection) this.#knownOperations = groupByElement(model.collection, this.#knownOperations);
   }
 
   run(): MinimalCounterexample<I, O> | undefined {
@@ -131,7 +131,7 @@ class MinimalSearch<S, I, O> {
       // Search with only the most recent state changes first. If those make the candidate counterexample legal, so does
       // the full set, which is much slower to search.
       const quick =
-        changes.length > RECENT_CHANGES ? explainedBy(changes.slice(0, RECENT_CHANGES)) : undefined;
+        changes.length > RECENT_CHANGE_COUNT ? explainedBy(changes.slice(0, RECENT_CHANGE_COUNT)) : undefined;
       return quick ?? explainedBy(changes);
     } catch (error) {
       if (!(error instanceof OutOfBudget)) throw error;
@@ -180,7 +180,7 @@ class MinimalSearch<S, I, O> {
 }
 
 /** Groups operations by element, so that operations on one element are removed together. */
-function byElement<I, O>(
+function groupByElement<I, O>(
   { event }: Collection<I, O>,
   operations: readonly Operation<I, O>[],
 ): readonly Operation<I, O>[] {

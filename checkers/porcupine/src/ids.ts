@@ -9,13 +9,13 @@ export const UNKNOWN_ID = -1;
 /** Maximum number of table entries per operation. */
 const MAX_ENTRIES_PER_OPERATION = 16;
 
-export interface Ids {
+export interface IdIndex {
   /** The position of the operation, or `UNKNOWN_ID`. */
   find(id: number): number;
 }
 
 /** Builds the index. If an id is repeated, `find` returns the last operation with that id. */
-export function buildIdIndex(operations: readonly Operation[]): Ids {
+export function buildIdIndex(operations: readonly Operation[]): IdIndex {
   const { lowest, range } = rangeOf(operations);
   if (!(range > 0)) return new MappedIds(operations);
   if (range <= MAX_ENTRIES_PER_OPERATION * operations.length) return new DenseIds(operations, lowest, range);
@@ -70,7 +70,7 @@ function areDistinct(ids: Float64Array, lowest: number, range: number): boolean 
   return true;
 }
 
-class DenseIds implements Ids {
+class DenseIds implements IdIndex {
   readonly #lowest: number;
   /** Position plus 1, or 0 if there is no such operation. */
   readonly #positions: Int32Array;
@@ -86,7 +86,7 @@ class DenseIds implements Ids {
   }
 }
 
-class SortedIds implements Ids {
+class SortedIds implements IdIndex {
   readonly #lowest: number;
   /** Sorted entries, each encoded as `(id - lowest) * count + position`. */
   readonly #sortedEntries: Float64Array;
@@ -114,7 +114,7 @@ class SortedIds implements Ids {
   }
 }
 
-class MappedIds implements Ids {
+class MappedIds implements IdIndex {
   readonly #positions = new Map<number, number>();
 
   constructor(operations: readonly Operation[]) {

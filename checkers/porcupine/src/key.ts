@@ -3,7 +3,7 @@
  * content, including property order. Anything else (a class instance, a function) is compared by identity. Equal values
  * may therefore get different numbers, but different values never get the same number.
  */
-import { NO_ENTRY, Pairs } from './pairs.ts';
+import { NO_ENTRY, IntPairMap } from './pairs.ts';
 
 const MAX_DEPTH = 32;
 
@@ -18,7 +18,7 @@ export class KeyInterner {
   /** Numbers of primitive values and of objects compared by identity. */
   readonly #primitiveIds = new Map<unknown, number>();
   /** Maps (path number, number of the next item) to the number of the extended path. */
-  readonly #paths = new Pairs();
+  readonly #paths = new IntPairMap();
 
   intern(value: unknown, depth = 0): number {
     if (typeof value !== 'object' || value === null) return this.#primitiveId(value);

@@ -5,12 +5,12 @@
  */
 export const NOOP = 0;
 export const READ = 1;
-export const REJECT = 2;
+export const FAILED_CAS = 2;
 /** The model declares only that the operation does not change the state. */
 export const PURE = 3;
 export const WRITE = 4;
 export const CAS = 5;
-export const ATTEMPT = 6;
+export const UNKNOWN_CAS = 6;
 export const UPDATE = 7;
 
 /** A state-dependent change other than an append. The numeric operation tables (`rows.ts`) support only appends. */
@@ -18,7 +18,7 @@ export const OTHER = 8;
 /** The model declares no effect for the operation. */
 export const OPAQUE = 9;
 /** The model threw an error. */
-export const FAILED = 10;
+export const MODEL_ERROR = 10;
 /** The model's `step` contradicts its declared effect. */
 export const CONTRADICTORY = 11;
 

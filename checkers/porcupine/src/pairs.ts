@@ -10,7 +10,7 @@ const SLOT_SIZE = 3;
 export const NO_ENTRY = -2;
 
 /** Maps pairs of integers to integers. The first number of a pair must not be negative. */
-export class Pairs {
+export class IntPairMap {
   #slots = new Int32Array(SLOT_SIZE << 6).fill(EMPTY_KEY);
   #mask = (1 << 6) - 1;
   #count = 0;

@@ -24,7 +24,7 @@ export interface FirstViolation<I, O> {
 }
 
 /** Number of single steps backward before the step size starts to double. */
-const SMALL_STEPS = 8;
+const LINEAR_SEARCH_STEPS = 8;
 
 /** Returns the operation with an unknown outcome, or an empty array if the operation is read-only. */
 export function withUnknownOutcome<S, I, O>(
@@ -87,7 +87,7 @@ export function firstViolation<S, I, O>(
       const from = high;
       if (suspected >= low && suspected < high) narrow(suspected);
       else {
-        narrow(Math.max(high - Math.ceil(2 ** (steps - SMALL_STEPS)), low));
+        narrow(Math.max(high - Math.ceil(2 ** (steps - LINEAR_SEARCH_STEPS)), low));
         steps++;
       }
       explained = high === from;

@@ -14,7 +14,7 @@ import { stateHasher } from './states.ts';
 
 /** Initial and maximum number of rows per allocation. Most histories are short. */
 const FIRST_SLAB_ROWS = 64;
-const LARGEST_SLAB = 1 << 16;
+const MAX_SLAB_ROWS = 1 << 16;
 const FLOATS_PER_ROW = ROW_BYTES / Float64Array.BYTES_PER_ELEMENT;
 
 export interface RecordingOptions<I = unknown, O = unknown> {
@@ -177,7 +177,7 @@ export class Recording<S = unknown, I = unknown, O = unknown> {
   readonly #makeChunk = (rows: number): Chunk => {
     const floats = FLOATS_PER_ROW * rows;
     if (this.#slabUsed + floats > this.#slab.length) {
-      this.#slabRows = Math.max(Math.min(2 * this.#slabRows, LARGEST_SLAB), rows);
+      this.#slabRows = Math.max(Math.min(2 * this.#slabRows, MAX_SLAB_ROWS), rows);
       this.#slab = new Float64Array(FLOATS_PER_ROW * this.#slabRows);
       this.#slabUsed = 0;
     }

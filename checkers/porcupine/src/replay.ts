@@ -16,21 +16,21 @@ import { reorder, type StepBudget } from './reorder.ts';
 const REORDER_WINDOW = 8;
 const MAX_WAITING_OPERATIONS = 6;
 /** Reordering may call the model this often per operation, plus an initial allowance. */
-const CREDIT_PER_OPERATION = 4;
-const INITIAL_CREDIT = 2000;
+const STEP_BUDGET_PER_OPERATION = 4;
+const INITIAL_STEP_BUDGET = 2000;
 
 /** The end of one partition's linearization. */
 class LinearizationTail<S> {
   state: S;
   /** Ring buffers of the last `depth` operations: their positions, and the states before them. `next` is the free slot. */
   readonly positions = new Array<number>(REORDER_WINDOW);
-  readonly before = new Array<S>(REORDER_WINDOW);
+  readonly statesBefore = new Array<S>(REORDER_WINDOW);
   next = 0;
   depth = 0;
   /** The latest call time among the operations added so far. */
   lastCall = -Infinity;
   /** The positions of operations that have no place in the linearization yet. */
-  waiting: readonly number[] | undefined = undefined;
+  unplacedPositions: readonly number[] | undefined = undefined;
 
   constructor(state: S) {
     this.state = state;
@@ -42,7 +42,7 @@ export class Replay<S, I, O> {
   readonly #operations: Operations<I, O>;
   /** The tail of each partition's linearization. Undefined once the replay of the partition has failed. */
   readonly #tails: (LinearizationTail<S> | undefined)[] = [];
-  readonly #stepBudget: StepBudget = { left: INITIAL_CREDIT };
+  readonly #stepBudget: StepBudget = { left: INITIAL_STEP_BUDGET };
 
   constructor(model: Model<S, I, O>, operations: Operations<I, O>) {
     this.#model = model;
@@ -52,7 +52,7 @@ export class Replay<S, I, O> {
   /** Whether the partition's operations so far have a linearization. */
   isLinearized(partition: number): boolean {
     const tail = this.#tails[partition];
-    return tail !== undefined && tail.waiting === undefined;
+    return tail !== undefined && tail.unplacedPositions === undefined;
   }
 
   /** Partitions must first appear in the order of their numbers. Returns false once the partition has failed. */
@@ -69,13 +69,14 @@ export class Replay<S, I, O> {
   }
 
   #add(tail: LinearizationTail<S>, operation: Operation<I, O>, position: number): boolean {
-    this.#stepBudget.left += CREDIT_PER_OPERATION;
+    this.#stepBudget.left += STEP_BUDGET_PER_OPERATION;
     // Give up unless real-time order allows the operation to follow all operations that were added before it.
     if (operation.return < tail.lastCall) return false;
     if (operation.call > tail.lastCall) tail.lastCall = operation.call;
-    if (tail.waiting === undefined && this.#append(tail, operation, position, -Infinity)) return true;
-    const waiting = [...(tail.waiting ?? []), position];
-    tail.waiting = waiting;
+    if (tail.unplacedPositions === undefined && this.#append(tail, operation, position, -Infinity))
+      return true;
+    const waiting = [...(tail.unplacedPositions ?? []), position];
+    tail.unplacedPositions = waiting;
     return waiting.length <= MAX_WAITING_OPERATIONS && this.#insertWaiting(tail, waiting);
   }
 
@@ -94,13 +95,13 @@ export class Replay<S, I, O> {
       }
       // Reordering a suffix also covers all shorter suffixes, so only a few lengths are worth trying.
       if (back > 2 && back < tail.depth) continue;
-      const state = back === 0 ? tail.state : tail.before[slot]!;
+      const state = back === 0 ? tail.state : tail.statesBefore[slot]!;
       const order = reorder(this.#model, state, operations, this.#stepBudget);
       if (order === undefined) continue;
       tail.state = state;
       tail.next = slot;
       tail.depth -= back;
-      tail.waiting = undefined;
+      tail.unplacedPositions = undefined;
       return this.#appendAll(tail, operations, positions, order);
     }
     return this.#stepBudget.left > 0;
@@ -138,7 +139,7 @@ export class Replay<S, I, O> {
     if (after === ILLEGAL || operation.return < lastCall) return false;
     const { next } = tail;
     tail.positions[next] = position;
-    tail.before[next] = tail.state;
+    tail.statesBefore[next] = tail.state;
     tail.state = after;
     tail.next = (next + 1) & (REORDER_WINDOW - 1);
     if (tail.depth < REORDER_WINDOW) tail.depth++;

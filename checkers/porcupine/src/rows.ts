@@ -14,16 +14,16 @@
  * seen state. So a linearization of the rows is a linearization of the operations (see `verify-rows.ts`).
  */
 import {
-  ATTEMPT,
+  UNKNOWN_CAS,
   CAS,
-  FAILED,
+  MODEL_ERROR,
   CONTRADICTORY,
   NONE,
   NOOP,
   OPAQUE,
   OTHER,
   READ,
-  REJECT,
+  FAILED_CAS,
   UPDATE,
   WRITE,
 } from './kinds.ts';
@@ -156,7 +156,7 @@ export class Rows<S, I, O> {
       initial = this.states.intern(model.init());
     } catch {
       // Ignore the model's error here. The next algorithm calls the model again and reports the error.
-      this.unsupportedKind = FAILED;
+      this.unsupportedKind = MODEL_ERROR;
     }
     this.initial = initial;
     this.#sampleState = this.states.get(initial);
@@ -174,7 +174,7 @@ export class Rows<S, I, O> {
   }
 
   /**
-   * Writes the row of an operation. Call once per operation. An error from the model is recorded as the kind `FAILED`.
+   * Writes the row of an operation. Call once per operation. An error from the model is recorded as the kind `MODEL_ERROR`.
    * Returns false if `zones` cannot decide a history with this operation, so no more rows are needed.
    */
   write(operation: Operation<I, O>): boolean {
@@ -234,7 +234,7 @@ export class Rows<S, I, O> {
       return this.#agreesWithStep(effect, input, output) ? this.#encodeEffect(effect, int) : CONTRADICTORY;
     } catch {
       // Ignore the model's error here. Another algorithm may not need this call, and reports the error if it does.
-      return FAILED;
+      return MODEL_ERROR;
     }
   }
 
@@ -253,15 +253,15 @@ export class Rows<S, I, O> {
         return READ;
       case 'reject':
         this.#setSourceState(effect.state, int);
-        return REJECT;
+        return FAILED_CAS;
       case 'write':
-        this.#leadsTo(effect.state, int);
+        this.#setTargetState(effect.state, int);
         return WRITE;
       case 'cas':
       case 'attempt':
         this.#setSourceState(effect.from, int);
-        this.#leadsTo(effect.to, int);
-        return effect.kind === 'cas' ? CAS : ATTEMPT;
+        this.#setTargetState(effect.to, int);
+        return effect.kind === 'cas' ? CAS : UNKNOWN_CAS;
     }
   }
 
@@ -270,7 +270,7 @@ export class Rows<S, I, O> {
     this.#states.push(state);
   }
 
-  #leadsTo(state: S, int: number): void {
+  #setTargetState(state: S, int: number): void {
     this.#intColumns[int + TO_COLUMN] = this.#hashState(state);
     this.#states.push(state);
   }
@@ -283,8 +283,8 @@ export class Rows<S, I, O> {
     for (let row = this.#numberedCount; row < this.#rowsInLastChunk; row++) {
       const int = INTS_PER_ROW * row;
       const kind = ints[int + KIND_COLUMN]!;
-      const hasFrom = kind === READ || kind === REJECT || kind === CAS || kind === ATTEMPT;
-      const hasTo = kind === WRITE || kind === CAS || kind === ATTEMPT;
+      const hasFrom = kind === READ || kind === FAILED_CAS || kind === CAS || kind === UNKNOWN_CAS;
+      const hasTo = kind === WRITE || kind === CAS || kind === UNKNOWN_CAS;
       ints[int + FROM_COLUMN] = hasFrom
         ? this.states.intern(states[next++]!, ints[int + FROM_COLUMN]!)
         : NONE;
@@ -299,27 +299,27 @@ export class Rows<S, I, O> {
     const some = this.#sampleState;
     switch (effect.kind) {
       case 'noop':
-        return this.#stepsTo(some, input, output, some);
+        return this.#isLegalTransition(some, input, output, some);
       case 'read':
         this.#sampleState = effect.state;
-        return this.#stepsTo(effect.state, input, output, effect.state);
+        return this.#isLegalTransition(effect.state, input, output, effect.state);
       case 'reject':
         if (this.#model.step(effect.state, input, output) !== ILLEGAL) return false;
-        return this.#equal(some, effect.state) || this.#stepsTo(some, input, output, some);
+        return this.#equal(some, effect.state) || this.#isLegalTransition(some, input, output, some);
       case 'write':
         this.#sampleState = effect.state;
-        return this.#stepsTo(some, input, output, effect.state);
+        return this.#isLegalTransition(some, input, output, effect.state);
       case 'cas':
         this.#sampleState = effect.to;
-        return this.#stepsTo(effect.from, input, output, effect.to);
+        return this.#isLegalTransition(effect.from, input, output, effect.to);
       case 'attempt':
         this.#sampleState = effect.to;
-        if (!this.#stepsTo(effect.from, input, output, effect.to)) return false;
-        return this.#equal(some, effect.from) || this.#stepsTo(some, input, output, some);
+        if (!this.#isLegalTransition(effect.from, input, output, effect.to)) return false;
+        return this.#equal(some, effect.from) || this.#isLegalTransition(some, input, output, some);
     }
   }
 
-  #stepsTo(from: S, input: I, output: O | undefined, to: S): boolean {
+  #isLegalTransition(from: S, input: I, output: O | undefined, to: S): boolean {
     const next = this.#model.step(from, input, output);
     return next === to || (next !== ILLEGAL && this.#equal(next, to));
   }
@@ -336,7 +336,7 @@ function copyToColumns({ floats, ints }: Chunk, columns: Columns, begin: number,
     from[i] = ints[int + FROM_COLUMN]!;
     to[i] = ints[int + TO_COLUMN]!;
     // A compare-and-set that stores the state that it expects is read-only.
-    const looks = (kind === CAS || kind === ATTEMPT) && from[i] === to[i];
+    const looks = (kind === CAS || kind === UNKNOWN_CAS) && from[i] === to[i];
     kindOf[i] = looks ? (kind === CAS ? READ : NOOP) : kind;
   }
 }

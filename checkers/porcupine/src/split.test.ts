@@ -3,7 +3,7 @@ import { expect, test } from 'vitest';
 import type { Operation } from './model.ts';
 import { kv, type KvInput, type KvOutput } from './models/kv.ts';
 import { partitionByKey } from './models/observe.ts';
-import { inMemoryOrder, splitByIndex, split, splitBefore, type Split } from './split.ts';
+import { inMemoryOrder, splitByIndex, split, splitFromPartitions, type Split } from './split.ts';
 
 type KvOperation = Operation<KvInput, KvOutput>;
 
@@ -65,7 +65,7 @@ test('iterating over a history that was partitioned in advance yields each opera
         label: `${i}`,
         operations: Array.from({ length }, (_, id) => get(id)),
       }));
-      const found = operationsInVisitOrder(splitBefore(partitions));
+      const found = operationsInVisitOrder(splitFromPartitions(partitions));
       expect(found.length).toBe(drawn.reduce((sum, length) => sum + length, 0));
     }),
     { numRuns: 20 },

@@ -78,7 +78,7 @@ export function split<S, I, O>(model: Model<S, I, O>, operations: Operations<I, 
 }
 
 /** Wraps a history that is already partitioned. */
-export function splitBefore<I, O>(partitions: readonly Partition<I, O>[]): Split<I, O> {
+export function splitFromPartitions<I, O>(partitions: readonly Partition<I, O>[]): Split<I, O> {
   const validators = new Validators(partitions.map(({ operations }) => operations));
   return { ...interleavedSplit(partitions), validators };
 }

@@ -11,16 +11,16 @@ import type { Budget } from './budget.ts';
  * Minimum share in ms, granted until half the time is used. One minute divided among 60,000 partitions would give each
  * less time than a garbage collection pause.
  */
-const MIN_SHARE_MS = 1;
+const MIN_TIME_SLICE_MS = 1;
 
 /** `late`: the partition needs more time. `enough`: the remaining partitions can be skipped. */
-export type Turn = 'decided' | 'late' | 'enough';
+export type TimeSliceOutcome = 'decided' | 'late' | 'enough';
 
 /** Calls `decide` at least once per part, even if the time is already up, unless a call returns `enough`. */
 export function decideInTimeSlices<Part>(
   parts: readonly Part[],
   budget: Budget,
-  decide: (part: Part, share: Budget) => Turn,
+  decide: (part: Part, share: Budget) => TimeSliceOutcome,
 ): void {
   const half = budget.remainingMs / 2;
   let late: Part[] = [];
@@ -28,7 +28,7 @@ export function decideInTimeSlices<Part>(
     const { remainingMs: left } = budget;
     const others = parts.length - i - 1;
     const fair = others === 0 ? left : left / (2 * (others + 1));
-    const turn = decide(part, budget.subBudgetByTime(left > half ? Math.max(fair, MIN_SHARE_MS) : fair));
+    const turn = decide(part, budget.subBudgetByTime(left > half ? Math.max(fair, MIN_TIME_SLICE_MS) : fair));
     if (turn === 'enough') return;
     if (turn === 'late') late.push(part);
   }

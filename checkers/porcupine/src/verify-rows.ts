@@ -2,7 +2,7 @@
  * Verifies a linearization against the recorded rows, independently of the search. Each row was checked against the
  * model when the row was written (see `rows.ts`).
  */
-import { ATTEMPT, CAS, NOOP, READ, REJECT, WRITE } from './kinds.ts';
+import { UNKNOWN_CAS, CAS, NOOP, READ, FAILED_CAS, WRITE } from './kinds.ts';
 import type { Columns } from './rows.ts';
 import type { verificationErrors } from './verify.ts';
 
@@ -49,13 +49,13 @@ function stateAfter({ kindOf, from, to }: Columns, operation: number, state: num
       return state;
     case READ:
       return state === from[operation] ? state : ILLEGAL_STATE;
-    case REJECT:
+    case FAILED_CAS:
       return state === from[operation] ? ILLEGAL_STATE : state;
     case WRITE:
       return to[operation]!;
     case CAS:
       return state === from[operation] ? to[operation]! : ILLEGAL_STATE;
-    case ATTEMPT:
+    case UNKNOWN_CAS:
       return state === from[operation] ? to[operation]! : state;
     default:
       return ILLEGAL_STATE;

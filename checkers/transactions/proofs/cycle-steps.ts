@@ -1,7 +1,7 @@
 /** Turns the edges of a cycle in the dependency graph into as few steps between transactions as possible. */
 import type { Dependencies } from '../dependencies.ts';
 import type { VersionOrder } from '../edges.ts';
-import { GATE_EDGE, READ_WRITE, SESSION_EDGE, sourceOf, WRITE_READ, WRITE_WRITE } from '../graph.ts';
+import { AUXILIARY_EDGE, READ_WRITE, SESSION_EDGE, sourceOf, WRITE_READ, WRITE_WRITE } from '../graph.ts';
 import type { Recording } from '../recording.ts';
 
 export interface CycleStep {
@@ -16,7 +16,7 @@ export interface CycleStep {
 
 /** Returns whether the step is an anti-dependency: `from` read a key without an append of `to`. */
 export function isAntiDependency({ kind }: Pick<CycleStep, 'kind'>): boolean {
-  return (kind & (READ_WRITE | GATE_EDGE)) !== 0;
+  return (kind & (READ_WRITE | AUXILIARY_EDGE)) !== 0;
 }
 
 /** A path through auxiliary nodes (gates and points in time) becomes a single step. */

@@ -51,7 +51,7 @@ export class Choices implements ChoiceSource<RegisterChoice> {
       this.#changedKeys.add(all[node - constraints.nodeAfterReaders(0)]!.key);
   }
 
-  violated(positions: Int32Array): RegisterChoice[] {
+  findViolatedChoices(positions: Int32Array): RegisterChoice[] {
     const found: RegisterChoice[] = [];
     for (const key of this.#changedKeys) {
       const before = found.length;

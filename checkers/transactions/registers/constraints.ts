@@ -6,8 +6,8 @@
  * version has a node that follows all its readers, so that one edge orders all of them before a later write.
  */
 import { addSessions, addRealTimeEdges } from '../edges.ts';
-import { GATE_EDGE, Graph, READ_WRITE, WRITE_READ, WRITE_WRITE } from '../graph.ts';
-import { Integers } from '../integers.ts';
+import { AUXILIARY_EDGE, Graph, READ_WRITE, WRITE_READ, WRITE_WRITE } from '../graph.ts';
+import { Int32List } from '../integers.ts';
 import type { RegisterHistory } from './history.ts';
 import type { VersionPair, Versions } from './versions.ts';
 
@@ -18,14 +18,18 @@ export type OrderConstraint = 'none' | 'session' | 'time';
 export const BEGIN_COMMIT_EDGE = 64;
 
 /** The rules by which one version precedes another. A reader of the later version saw the earlier writer. */
-export const RULE_SEEN = 0;
+export const RULE_READER_SAW_WRITER = 0;
 /** The earlier writer began before the later writer committed, and writers of one key do not overlap. */
-export const RULE_OVERLAP = 1;
+export const RULE_NO_CONCURRENT_WRITERS = 1;
 /** The earlier version directly replaced a version that precedes the later one. */
-export const RULE_NEXT = 2;
+export const RULE_DIRECT_SUCCESSOR = 2;
 /** One case of a case split. */
 export const RULE_ASSUMED = 3;
-export type EdgeRule = typeof RULE_SEEN | typeof RULE_OVERLAP | typeof RULE_NEXT | typeof RULE_ASSUMED;
+export type EdgeRule =
+  | typeof RULE_READER_SAW_WRITER
+  | typeof RULE_NO_CONCURRENT_WRITERS
+  | typeof RULE_DIRECT_SUCCESSOR
+  | typeof RULE_ASSUMED;
 
 export class Constraints {
   readonly history: RegisterHistory;
@@ -41,7 +45,7 @@ export class Constraints {
   /** The number of edges that the history gives directly. All later edges are deduced. */
   readonly givenEdgeCount: number;
   /** The deduction rule of each deduced edge. */
-  readonly #rules = new Integers();
+  readonly #rules = new Int32List();
   /** Pairs of chains whose order is in the graph. */
   readonly #orderedPairs: Set<number>;
 
@@ -123,7 +127,7 @@ export class Constraints {
   }
 
   /** Returns a copy in which the chain `one` precedes the chain `other`. */
-  assuming([one, other]: VersionPair): Constraints {
+  withAssumedOrder([one, other]: VersionPair): Constraints {
     const copy = new Constraints(this.history, this.isolation, this.order, this);
     copy.orderChains(one, other, RULE_ASSUMED);
     return copy;
@@ -148,11 +152,12 @@ export class Constraints {
     const { previous, tail } = this.history.chains;
     this.#orderedPairs.add(one * this.versions.all.length + other);
     const last = rule === RULE_ASSUMED ? other : tail[other]!;
-    // If a transaction is a single graph node, the path that justified the `RULE_OVERLAP` rule already orders the two
+    // If a transaction is a single graph node, the path that justified the `RULE_NO_CONCURRENT_WRITERS` rule already orders the two
     // writers.
-    if (rule !== RULE_OVERLAP || this.nodesPerTransaction === 2) this.orderVersions(one, last, rule);
+    if (rule !== RULE_NO_CONCURRENT_WRITERS || this.nodesPerTransaction === 2)
+      this.orderVersions(one, last, rule);
     for (let version = previous[last]!; version >= 0; version = previous[version]!)
-      this.orderVersions(one, version, RULE_SEEN);
+      this.orderVersions(one, version, RULE_READER_SAW_WRITER);
     this.orderRestOfChain(one, other);
   }
 
@@ -163,22 +168,34 @@ export class Constraints {
   orderRestOfChain(one: number, other: number): void {
     const { next, tail } = this.history.chains;
     for (let version = next[one]!; version >= 0; version = next[version]!)
-      this.orderVersions(version, other, RULE_NEXT);
+      this.orderVersions(version, other, RULE_DIRECT_SUCCESSOR);
     if (this.hasAntiDependencies && this.history.readerCounts[tail[one]!]! > 0)
       this.#addDeducedEdge(
         this.nodeAfterReaders(tail[one]!),
         this.commitOf(other),
-        GATE_EDGE,
+        AUXILIARY_EDGE,
         other,
-        RULE_NEXT,
+        RULE_DIRECT_SUCCESSOR,
       );
   }
 
   /** Adds the two edges by which a reader of the initial version precedes a version of the same key. */
   orderInitialRead(reader: number, version: number): void {
     const { key } = this.versions.all[version]!;
-    this.#addDeducedEdge(this.begin(reader), this.nodeAfterReaders(key), READ_WRITE, key, RULE_NEXT);
-    this.#addDeducedEdge(this.nodeAfterReaders(key), this.commitOf(version), GATE_EDGE, version, RULE_NEXT);
+    this.#addDeducedEdge(
+      this.begin(reader),
+      this.nodeAfterReaders(key),
+      READ_WRITE,
+      key,
+      RULE_DIRECT_SUCCESSOR,
+    );
+    this.#addDeducedEdge(
+      this.nodeAfterReaders(key),
+      this.commitOf(version),
+      AUXILIARY_EDGE,
+      version,
+      RULE_DIRECT_SUCCESSOR,
+    );
   }
 
   #addDeducedEdge(from: number, to: number, kind: number, version: number, rule: EdgeRule): void {
@@ -203,7 +220,12 @@ export class Constraints {
       for (const reader of readers)
         graph.add(this.begin(reader), this.nodeAfterReaders(version), READ_WRITE, version);
       if (next !== undefined && next[version]! >= 0 && readers.length > 0)
-        graph.add(this.nodeAfterReaders(version), this.commitOf(next[version]!), GATE_EDGE, next[version]);
+        graph.add(
+          this.nodeAfterReaders(version),
+          this.commitOf(next[version]!),
+          AUXILIARY_EDGE,
+          next[version],
+        );
     }
   }
 }

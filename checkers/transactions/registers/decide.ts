@@ -1,7 +1,7 @@
 /** Decides one isolation level for a register history. Every answer of a search is verified before it is returned. */
 import { type Budget, OutOfBudget, withinBudget } from '../../budget.ts';
 import { stronglyConnectedComponents, shortCycle } from '../graph.ts';
-import { Integers } from '../integers.ts';
+import { Int32List } from '../integers.ts';
 import type { Proof } from '../judge.ts';
 import { Choices, type RegisterChoice } from './choices.ts';
 import { Constraints, type Isolation, type OrderConstraint } from './constraints.ts';
@@ -9,7 +9,7 @@ import type { RegisterHistory } from './history.ts';
 import { likelyOrder, type NodeOrder } from './order.ts';
 import { suspectPairs } from './parallel.ts';
 import { verifyCycle, verifyPaths } from './proof-check.ts';
-import { COMPARED_SUCCESSORS, orderInitialChains, pruneRound } from './pruning.ts';
+import { COMPARED_SUCCESSOR_COUNT, orderInitialChains, pruneRound } from './pruning.ts';
 import { pathTo } from './reasons.ts';
 import { verifyRefutation } from './solver/refutation.ts';
 import { solve } from './solver/solver.ts';
@@ -46,11 +46,13 @@ export function decide(
     return 'kind' in found ? found : 'holds';
   }
   orderInitialChains(constraints, budget);
-  return isolation === 'parallel' ? decideParallel(constraints, budget) : decideStrong(constraints, budget);
+  return isolation === 'parallel'
+    ? decideParallelSnapshotIsolation(constraints, budget)
+    : decideSnapshotOrSerializable(constraints, budget);
 }
 
 /** Snapshot isolation and serializability. */
-function decideStrong(constraints: Constraints, budget: Budget): LevelDecision {
+function decideSnapshotOrSerializable(constraints: Constraints, budget: Budget): LevelDecision {
   const first = likelyOrder(constraints, budget);
   if (first === undefined) return findCycleProof(constraints, budget);
   // If the history has real timestamps, the first order is usually almost right. Let the solver try to repair it, which
@@ -77,7 +79,7 @@ function decideStrong(constraints: Constraints, budget: Budget): LevelDecision {
 
 function verifyWitness(constraints: Constraints, { nodes }: NodeOrder): 'holds' {
   const { history, versions, nodesPerTransaction: scale, order } = constraints;
-  const events = new Integers(2 * constraints.transactions);
+  const events = new Int32List(2 * constraints.transactions);
   for (const node of nodes) {
     const one = constraints.transactionOf(node);
     if (one < 0 || versions.tookEffect[one] !== 1) continue;
@@ -99,10 +101,10 @@ function pruneFully(
 ): NodeOrder | Proof {
   // If the history has real timestamps, first examine only the pairs of writes that the current order violates. They
   // are few, and show most anomalies.
-  let neighbours = constraints.history.isTimed ? 0 : COMPARED_SUCCESSORS;
+  let neighbours = constraints.history.isTimed ? 0 : COMPARED_SUCCESSOR_COUNT;
   for (let ordering = first; ordering !== undefined; ordering = likelyOrder(constraints, budget)) {
     if (pruneRound(constraints, ordering, budget, neighbours) === 0 && neighbours > 0) return ordering;
-    neighbours = COMPARED_SUCCESSORS;
+    neighbours = COMPARED_SUCCESSOR_COUNT;
   }
   return findCycleProof(constraints, budget);
 }
@@ -124,7 +126,7 @@ function applyVisibilityToFixpoint(constraints: Constraints, budget: Budget): No
  * Decides parallel snapshot isolation by case splits. The solver does not apply, because this level requires more than
  * an acyclic graph.
  */
-function decideParallel(constraints: Constraints, budget: Budget): LevelDecision {
+function decideParallelSnapshotIsolation(constraints: Constraints, budget: Budget): LevelDecision {
   let ordering: NodeOrder | Proof;
   do {
     ordering = applyVisibilityToFixpoint(constraints, budget);
@@ -136,7 +138,7 @@ function decideParallel(constraints: Constraints, budget: Budget): LevelDecision
   const pairs = suspects.map(([one, other]): VersionPair => [head[one]!, head[other]!]);
   const pair = pairs.find((chains) => isUnorderedPair(constraints, chains));
   if (pair === undefined) throw new OutOfBudget('work');
-  return splitOnChainOrder(constraints, pair, budget, decideParallel);
+  return splitOnChainOrder(constraints, pair, budget, decideParallelSnapshotIsolation);
 }
 
 function isUnorderedPair(constraints: Constraints, [one, other]: VersionPair): boolean {
@@ -155,7 +157,7 @@ function splitOnChainOrder(
     budget.spend(10 * constraints.size);
     // Count the graphs of finished cases too, because their proofs keep those graphs in memory.
     const held = constraints.bytes * (1 + proofs.reduce((sum, proof) => sum + caseCount(proof), 0));
-    const decision = decideCase(constraints.assuming(pair), budget.subBudget(Infinity, held));
+    const decision = decideCase(constraints.withAssumedOrder(pair), budget.subBudget(Infinity, held));
     if (decision === 'holds') return decision;
     proofs.push(decision);
   }

@@ -5,7 +5,7 @@
 import { CYCLE_SENTENCE, displayValue } from '../words.ts';
 import { joinWithAnd } from '../../wording.ts';
 import {
-  GATE_EDGE,
+  AUXILIARY_EDGE,
   READ_WRITE,
   SESSION_EDGE,
   sourceOf,
@@ -85,7 +85,7 @@ function nameOf(proof: Proof, mayBreakWeaker = proof.mayBreakWeaker): Pick<Anoma
   // Name the anomaly after the isolation level only if all weaker levels hold. Otherwise name it after the cycle's edge
   // kinds.
   const steps = kinds
-    .filter((kind) => kind !== GATE_EDGE && kind !== BEGIN_COMMIT_EDGE)
+    .filter((kind) => kind !== AUXILIARY_EDGE && kind !== BEGIN_COMMIT_EDGE)
     .map((kind) => ({ kind, key: -1 }));
   if (mayBreakWeaker && !kinds.includes(READ_WRITE)) return { name: 'dependency cycle' };
   if (mayBreakWeaker && !kinds.includes(TIME_EDGE))

@@ -4,7 +4,12 @@
  * the requested level comes first, and the other levels get what is left.
  */
 import { type Budget, OutOfBudget, type LimitedResource, WORK_PER_MS, withinBudget } from '../../budget.ts';
-import { type JudgedTransactions, countSimilarMisreads, type Proof, LEVEL_RULED_OUT } from '../judge.ts';
+import {
+  type JudgedTransactions,
+  countSimilarMisreads,
+  type Proof,
+  WEAKEST_LEVEL_BY_ANOMALY,
+} from '../judge.ts';
 import { implies, LEVELS, type Level } from '../levels.ts';
 import type { Recording } from '../recording.ts';
 import { decideBySources } from './ambiguous-reads.ts';
@@ -67,11 +72,11 @@ const OTHER_LEVELS_ORDER: readonly DecidableLevel[] = [
 ];
 
 /**
- * The work budget of the first attempt at a level is `ATTEMPT_WORK`, plus `ATTEMPT_PER_STEP` for each read or write in the
+ * The work budget of the first attempt at a level is `ATTEMPT_WORK`, plus `ATTEMPT_WORK_PER_STEP` for each read or write in the
  * history. Each later round multiplies the budget by `WORK_GROWTH`.
  */
 const ATTEMPT_WORK = 100 * WORK_PER_MS;
-const ATTEMPT_PER_STEP = 600;
+const ATTEMPT_WORK_PER_STEP = 600;
 const WORK_GROWTH = 4;
 /**
  * The combined work budget of the levels that were not requested, unless `otherLevels` is `unlimited`. The budget is
@@ -97,10 +102,10 @@ class RegisterJudge {
 
   constructor(recording: Recording) {
     this.#history = new RegisterHistory(recording);
-    this.#attempt = ATTEMPT_WORK + ATTEMPT_PER_STEP * recording.stepKeys.length;
+    this.#attempt = ATTEMPT_WORK + ATTEMPT_WORK_PER_STEP * recording.stepKeys.length;
     const { misreads } = this.#history.versions;
     for (const misread of misreads) {
-      const level = LEVEL_RULED_OUT[misread.name];
+      const level = WEAKEST_LEVEL_BY_ANOMALY[misread.name];
       if (!this.#proofs.has(level))
         this.#proofs.set(level, { kind: 'misread', misread, more: countSimilarMisreads(misread, misreads) });
     }
@@ -178,12 +183,12 @@ class RegisterJudge {
   }
 
   /** Returns the weakest level with a proof that also rules out `level`. */
-  #brokenAt(level: Level): Level | undefined {
+  #weakestViolatedLevel(level: Level): Level | undefined {
     return LEVELS.find((other) => this.#proofs.has(other) && implies(level, other));
   }
 
   #isKnown(level: Level): boolean {
-    return this.#levelHolds(level) || this.#brokenAt(level) !== undefined;
+    return this.#levelHolds(level) || this.#weakestViolatedLevel(level) !== undefined;
   }
 
   #isUndecided(level: Level): boolean {
@@ -194,7 +199,7 @@ class RegisterJudge {
     const undecided = new Set(LEVELS.filter((level) => !this.#isKnown(level)));
     const broken = new Map<Level, Proof>();
     for (const level of LEVELS) {
-      const weakest = this.#brokenAt(level);
+      const weakest = this.#weakestViolatedLevel(level);
       if (weakest === undefined) continue;
       const proof = broken.get(weakest) ?? this.#proofs.get(weakest)!;
       const mayBreakWeaker = weakest === level && [...undecided].some((other) => implies(level, other));

@@ -7,7 +7,7 @@
  */
 import type { Budget } from '../../budget.ts';
 import {
-  GATE_EDGE,
+  AUXILIARY_EDGE,
   READ_WRITE,
   SESSION_EDGE,
   sourceOf,
@@ -106,7 +106,7 @@ class ProofVerifier {
           to === constraints.nodeAfterReaders(version) &&
           this.#read(one, version)
         );
-      case GATE_EDGE:
+      case AUXILIARY_EDGE:
         return (
           to === constraints.commit(other) &&
           this.#isOverwrite(place, from - constraints.nodeAfterReaders(0), version)

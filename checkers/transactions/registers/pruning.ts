@@ -5,14 +5,14 @@
  * solver handles any pair that is left.
  */
 import type { Budget } from '../../budget.ts';
-import { Integers } from '../integers.ts';
-import { type Constraints, RULE_OVERLAP, RULE_SEEN } from './constraints.ts';
+import { Int32List } from '../integers.ts';
+import { type Constraints, RULE_NO_CONCURRENT_WRITERS, RULE_READER_SAW_WRITER } from './constraints.ts';
 import type { NodeOrder } from './order.ts';
 import { Reachability } from './reachability.ts';
 
-/** Each chain is compared with this many successors, and with up to `MAX_VIOLATED` that conflict with it. */
-export const COMPARED_SUCCESSORS = 4;
-const MAX_VIOLATED = 30;
+/** Each chain is compared with this many successors, and with up to `MAX_CONFLICTING_CHAINS` that conflict with it. */
+export const COMPARED_SUCCESSOR_COUNT = 4;
+const MAX_CONFLICTING_CHAINS = 30;
 /** Pairs that are further apart than this many positions are left alone unless they conflict. */
 const MAX_PAIR_DISTANCE = 50_000;
 
@@ -60,14 +60,14 @@ export function pruneRound(
   constraints: Constraints,
   ordering: NodeOrder,
   budget: Budget,
-  neighbours = COMPARED_SUCCESSORS,
+  neighbours = COMPARED_SUCCESSOR_COUNT,
 ): number {
   const { positions } = ordering;
   const { chains, readerCounts } = constraints.history;
   const paths = new Reachability(constraints, ordering, -1, budget);
   /**
-   * Queues the two reachability queries that can show that chain `one` precedes chain `other`: one for the `RULE_OVERLAP`
-   * rule and one for the `RULE_SEEN` rule (`constraints.ts`).
+   * Queues the two reachability queries that can show that chain `one` precedes chain `other`: one for the `RULE_NO_CONCURRENT_WRITERS`
+   * rule and one for the `RULE_READER_SAW_WRITER` rule (`constraints.ts`).
    */
   const ask = (one: number, other: number): number => {
     const tail = chains.tail[other]!;
@@ -82,7 +82,7 @@ export function pruneRound(
     return query;
   };
   // Four numbers per pair: the two chains, their distance in the order (negative if reversed), and the query or `ALREADY_ORDERED`.
-  const pairs = new Integers();
+  const pairs = new Int32List();
   const add = (one: number, other: number, distance: number): void => {
     pairs.push(one);
     pairs.push(other);
@@ -95,7 +95,7 @@ export function pruneRound(
     for (let at = heads.length - 2; at >= 0; at--) {
       const one = heads[at]!;
       const horizon = positions[constraints.commitOf(one)]! + MAX_PAIR_DISTANCE;
-      for (let distance = 1; distance <= MAX_VIOLATED && at + distance < heads.length; distance++) {
+      for (let distance = 1; distance <= MAX_CONFLICTING_CHAINS && at + distance < heads.length; distance++) {
         const other = heads[at + distance]!;
         const isViolated = chainsConflict(constraints, positions, one, other);
         if (!isViolated && (distance > neighbours || positions[constraints.commitOf(other)]! > horizon))
@@ -114,7 +114,7 @@ const ALREADY_ORDERED = -1;
  * Adds edges for the pairs of chains whose order the queries proved, and returns their number. Skips pairs that follow
  * by transitivity; later chains come first in `pairs`, so their successors are already known.
  */
-function orderPairs(constraints: Constraints, pairs: Integers, answers: Uint8Array, budget: Budget): number {
+function orderPairs(constraints: Constraints, pairs: Int32List, answers: Uint8Array, budget: Budget): number {
   // By chain: bit `d` is set if the chain precedes the one at distance `d`.
   const successors = new Int32Array(constraints.versions.all.length);
   let ordered = 0;
@@ -130,10 +130,10 @@ function orderPairs(constraints: Constraints, pairs: Integers, answers: Uint8Arr
     if (distance > 0) successors[one]! |= (successors[other]! | 1) << distance;
     if (query === ALREADY_ORDERED || isImplied) continue;
     const edges = constraints.graph.edges;
-    // If both rules apply and a transaction is a single graph node, prefer `RULE_OVERLAP`, which gives the shorter proof.
+    // If both rules apply and a transaction is a single graph node, prefer `RULE_NO_CONCURRENT_WRITERS`, which gives the shorter proof.
     const isSeen =
       answers[query + 1] === 1 && (constraints.nodesPerTransaction === 2 || answers[query] === 0);
-    constraints.orderChains(one, other, isSeen ? RULE_SEEN : RULE_OVERLAP);
+    constraints.orderChains(one, other, isSeen ? RULE_READER_SAW_WRITER : RULE_NO_CONCURRENT_WRITERS);
     budget.spend(20 + 4 * (constraints.graph.edges - edges));
     budget.checkMemory(constraints.bytes);
     ordered++;

@@ -1,6 +1,6 @@
 /** Answers batches of reachability queries on an acyclic constraint graph. */
 import type { Budget } from '../../budget.ts';
-import { Integers } from '../integers.ts';
+import { Int32List } from '../integers.ts';
 import type { Constraints } from './constraints.ts';
 import type { NodeOrder } from './order.ts';
 
@@ -15,8 +15,8 @@ export class Reachability {
   readonly #rows: Int32Array;
   readonly #targets: Int32Array;
   readonly #labels: Int32Array;
-  readonly #sources = new Integers();
-  readonly #queryTargets = new Integers();
+  readonly #sources = new Int32List();
+  readonly #queryTargets = new Int32List();
 
   /** Paths use only edges of `kinds`. */
   constructor(constraints: Constraints, ordering: NodeOrder, kinds: number, budget: Budget) {

@@ -1,9 +1,14 @@
 /** Reconstructs why one write preceded another, from the edges that the graph had before the deduction. */
 import type { Budget } from '../../budget.ts';
-import { RULE_ASSUMED, type Constraints, RULE_NEXT, RULE_OVERLAP } from './constraints.ts';
+import {
+  RULE_ASSUMED,
+  type Constraints,
+  RULE_DIRECT_SUCCESSOR,
+  RULE_NO_CONCURRENT_WRITERS,
+} from './constraints.ts';
 import { visibleKinds } from './visibility.ts';
 
-export type Reason =
+export type OrderingReason =
   /** `reader` read the later version, and `path` leads to it from the earlier writer. */
   | { readonly kind: 'seen'; readonly reader: number; readonly path: readonly number[] }
   /** `path` leads from the begin of the earlier writer to the commit of the later writer. */
@@ -19,7 +24,7 @@ export function reasonOf(
   earlier: number,
   later: number,
   budget?: Budget,
-): Reason {
+): OrderingReason {
   const { graph, versions, history } = constraints;
   const limit = graph.edge(place);
   const path = (start: number, targets: readonly number[]): readonly number[] => {
@@ -29,9 +34,9 @@ export function reasonOf(
   };
   const rule = constraints.ruleOf(limit);
   if (rule === RULE_ASSUMED) return { kind: 'assumed' };
-  if (rule === RULE_OVERLAP)
+  if (rule === RULE_NO_CONCURRENT_WRITERS)
     return { kind: 'overlap', path: path(constraints.beginOf(earlier), [constraints.commitOf(later)]) };
-  if (rule === RULE_NEXT) {
+  if (rule === RULE_DIRECT_SUCCESSOR) {
     const version = history.chains.previous[earlier]!;
     if (history.writers[version]! < 0) return { kind: 'next', version, path: [] };
     return { kind: 'next', version, path: path(constraints.commitOf(version), [constraints.beginOf(later)]) };

@@ -5,8 +5,8 @@
  */
 import type { Budget } from '../../budget.ts';
 import { READ_WRITE, SESSION_EDGE, WRITE_READ, WRITE_WRITE } from '../graph.ts';
-import { Integers } from '../integers.ts';
-import { type Constraints, RULE_SEEN } from './constraints.ts';
+import { Int32List } from '../integers.ts';
+import { type Constraints, RULE_READER_SAW_WRITER } from './constraints.ts';
 import type { NodeOrder } from './order.ts';
 import { Reachability, sessionsOf } from './reachability.ts';
 
@@ -74,7 +74,7 @@ function deduceFromReads(constraints: Constraints, budget: Budget): DeductionSta
         const { key } = all[version]!;
         if (readBy[key] !== reader || readVersion[key] === version) continue;
         if (readVersion[key] === key) return { version };
-        constraints.orderVersions(version, readVersion[key]!, RULE_SEEN);
+        constraints.orderVersions(version, readVersion[key]!, RULE_READER_SAW_WRITER);
       }
     }
   }
@@ -85,17 +85,17 @@ function deduceFromReads(constraints: Constraints, budget: Budget): DeductionSta
 interface ReadsByKey {
   /** By key: its first observation. */
   readonly rows: Int32Array;
-  readonly versions: Integers;
+  readonly versions: Int32List;
   /** The position of the version's writer (-1 if initial), and of the reader. */
-  readonly writtenAt: Integers;
-  readonly readAt: Integers;
+  readonly writtenAt: Int32List;
+  readonly readAt: Int32List;
 }
 
 function observationsOf(constraints: Constraints, { positions }: NodeOrder, budget: Budget): ReadsByKey {
   const { all, byKey } = constraints.versions;
   budget.spend(10 * all.length);
   const rows = new Int32Array(byKey.length + 1);
-  const [versions, writtenAt, readAt] = [new Integers(), new Integers(), new Integers()];
+  const [versions, writtenAt, readAt] = [new Int32List(), new Int32List(), new Int32List()];
   const observe = (version: number, writer: number, node: number): void => {
     versions.push(version);
     writtenAt.push(writer < 0 ? -1 : positions[writer]!);
@@ -145,7 +145,7 @@ function deduceFromVectorClocks(
         const version = writes.versions[last]!;
         if (writtenAt.at(at) < 0) return { version };
         if (clock[writtenAt.at(at)]! <= writes.positions[last]!)
-          constraints.orderVersions(version, versions.at(at), RULE_SEEN);
+          constraints.orderVersions(version, versions.at(at), RULE_READER_SAW_WRITER);
       }
     }
     budget.checkMemory(constraints.bytes);
@@ -164,7 +164,7 @@ function deduceFromViolations(
   const { all, byKey } = constraints.versions;
   const positionOf = (version: number): number => positions[constraints.commitOf(version)]!;
   // For each reachability query: the version that was read, and the write that its reader may have seen.
-  const [observed, seen] = [new Integers(), new Integers()];
+  const [observed, seen] = [new Int32List(), new Int32List()];
   for (const [key, unsorted] of byKey.entries()) {
     budget.spend(20 * unsorted.length);
     const writes = unsorted.toSorted((a, b) => positionOf(a) - positionOf(b));
@@ -182,7 +182,7 @@ function deduceFromViolations(
   for (let query = 0; query < answers.length; query++) {
     if (answers[query] === 0) continue;
     if (all[observed.at(query)]!.writer < 0) return { version: seen.at(query) };
-    constraints.orderVersions(seen.at(query), observed.at(query), RULE_SEEN);
+    constraints.orderVersions(seen.at(query), observed.at(query), RULE_READER_SAW_WRITER);
   }
   return answers.includes(1) ? 'partial' : 'unchanged';
 }

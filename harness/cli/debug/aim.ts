@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { isClientOp, type Op } from '../../../history/op.ts';
 import { readHistory } from '../../../history/reader.ts';
 import type { Recording } from '../../debug/recording.ts';
-import { AT_END, START_MOMENT } from '../../debug/session.ts';
+import { END_MOMENT, START_MOMENT } from '../../debug/session.ts';
 import type { Moment, Target } from '../../hosts/lockstep/debug-protocol.ts';
 import { STEPS_FILE } from '../../hosts/lockstep/protocol.ts';
 import { readDumps, type Dump } from '../../hosts/lockstep/stacks/dump.ts';
@@ -29,7 +29,7 @@ export interface StopPoint {
   /** Such as `the start of op 12, get k1`. */
   readonly about: string;
   /** Whether the run goes on from the moment to the signal of a crash. */
-  readonly seeksSignal?: boolean;
+  readonly runsToCrashSignal?: boolean;
 }
 
 interface StopLocation extends Omit<StopPoint, 'target'> {
@@ -84,7 +84,7 @@ function requestedLocation(
     return { moment: { step }, about: `step ${count(step)}`, node };
   }
   if (typeof at !== 'number')
-    return at && { moment: at === 'start' ? START_MOMENT : AT_END, about: `the ${at}` };
+    return at && { moment: at === 'start' ? START_MOMENT : END_MOMENT, about: `the ${at}` };
   if (at > summary.virtualMs)
     throw new SetupError(`the run ends at ${timeText(summary.virtualMs)}; --at end stops there`);
   return { moment: { time: at }, about: timeText(at) };
@@ -93,9 +93,9 @@ function requestedLocation(
 function dumpLocation({ cause, node, step, signal }: Dump): StopLocation {
   return {
     node,
-    moment: cause === 'spin' ? AT_END : { step },
+    moment: cause === 'spin' ? END_MOMENT : { step },
     about: `the ${cause}`,
-    seeksSignal: signal !== undefined,
+    runsToCrashSignal: signal !== undefined,
   };
 }
 

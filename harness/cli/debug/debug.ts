@@ -121,7 +121,7 @@ async function listen(path: string): Promise<Server> {
 
 async function runToStopPoint(
   session: Session,
-  { target, moment, about, seeksSignal }: StopPoint,
+  { target, moment, about, runsToCrashSignal: seeksSignal }: StopPoint,
 ): Promise<void> {
   stderr.line(printableLine(`replaying to ${about}`));
   const failure = await session.open(moment).then(

@@ -17,7 +17,7 @@ const READ_ONLY_SETTINGS = [
 ];
 
 /** The largest executable that is copied out of an image, in bytes. */
-const MAX_COPY = 256 * 2 ** 20;
+const MAX_COPY_BYTES = 256 * 2 ** 20;
 
 /** Returns the commands that must precede `target remote`. */
 export async function gdbSettings({ replay, stop, recording }: Session): Promise<readonly string[]> {
@@ -43,7 +43,7 @@ export async function symbolCommands({ replay, stop, folder }: Session): Promise
     replay.query('file', stop.tid, stop.executable, 0, length);
   const file = await read(0);
   const isOwn = file === null || isLocal(stop.executable, file);
-  if (!isOwn && file.size <= MAX_COPY) writeFileSync(copy, (await read(file.size))!.bytes, 'base64');
+  if (!isOwn && file.size <= MAX_COPY_BYTES) writeFileSync(copy, (await read(file.size))!.bytes, 'base64');
   return writeGoSymbols(isOwn ? stop.executable : copy, symbols)
     ? [`with confirm off -- symbol-file ${symbols}`]
     : [];

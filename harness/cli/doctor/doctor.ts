@@ -1,12 +1,12 @@
 /** Implements `faultline doctor`: reports which features work on this machine. */
 import chalk from 'chalk';
-import { containers } from '../../doctor/containers.ts';
+import { diagnoseContainers } from '../../doctor/containers.ts';
 import { runDiagnostic, type Diagnostic, type Section } from '../../doctor/finding.ts';
 import { hosts } from '../../doctor/hosts.ts';
 import { machine } from '../../doctor/machine.ts';
 import { network } from '../../doctor/network.ts';
-import { results } from '../../doctor/results.ts';
-import { terminal } from '../../doctor/terminal.ts';
+import { diagnoseResultsFolder } from '../../doctor/results.ts';
+import { diagnoseTerminal } from '../../doctor/terminal.ts';
 import { packageVersion } from '../../runner/environment.ts';
 import { EXIT, type ExitCode } from '../exit-codes.ts';
 import { stdout } from '../output.ts';
@@ -28,9 +28,9 @@ export async function doctor({
   const looks = [
     ['machine', machine, false],
     ['network', network, true],
-    ['disk', () => results(out), true],
-    ['terminal', terminal, false],
-    ['containers', containers, false],
+    ['disk', () => diagnoseResultsFolder(out), true],
+    ['terminal', diagnoseTerminal, false],
+    ['containers', diagnoseContainers, false],
     ['hosts', hosts, true],
   ] as const;
   const sections: Section[] = [];

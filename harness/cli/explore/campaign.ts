@@ -101,7 +101,7 @@ type ResumeResult = { readonly plan: Plan; readonly journal: Journal } | { reado
 /** Finds this plan's unfinished campaign for `--resume`. */
 async function findUnfinishedCampaign(hosted: HostedPlan, options: ExploreCliOptions): Promise<ResumeResult> {
   const parent = join(options.out, hosted.plan.name);
-  const journal = Journal.unfinished(parent);
+  const journal = Journal.openUnfinished(parent);
   if (journal === undefined) return { problem: `${parent} has no unfinished campaign` };
   // If no seed was given, reuse the random one that the campaign started with.
   const plan = hosted.isSeedDrawn ? { ...hosted.plan, seed: journal.head.seed } : hosted.plan;

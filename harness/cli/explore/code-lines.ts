@@ -8,14 +8,14 @@ import { count, elideMiddle, plural } from '../../words/text.ts';
 
 const MAX_PACKAGES = { brief: 4, verbose: 20 } as const;
 const MAX_FUNCTIONS = 3;
-const MAX_NAME = 60;
+const MAX_NAME_LENGTH = 60;
 
 export function codeLines(code: CodeReport, isVerbose: boolean): readonly string[] {
   const { enteredFunctions, functions, reachedBlocks, blocks, binaries, packages, folder } = code;
   const most = MAX_PACKAGES[isVerbose ? 'verbose' : 'brief'];
   const partial = packages.filter((each) => each.enteredFunctions > 0 && each.neverEntered.length > 0);
   const rows = partial.slice(0, most).map((each) => {
-    const named = each.neverEntered.slice(0, MAX_FUNCTIONS).map((name) => elideMiddle(name, MAX_NAME));
+    const named = each.neverEntered.slice(0, MAX_FUNCTIONS).map((name) => elideMiddle(name, MAX_NAME_LENGTH));
     const more = each.functions - each.enteredFunctions - named.length;
     return `${shortPackage(each.name)}: no seed entered ${listNames(named, more)}`;
   });
@@ -35,7 +35,8 @@ export function codeLines(code: CodeReport, isVerbose: boolean): readonly string
 }
 
 /** The last two parts of a path are enough to recognize it. */
-const shortPackage = (name: string): string => elideMiddle(name.split('/').slice(-2).join('/'), MAX_NAME);
+const shortPackage = (name: string): string =>
+  elideMiddle(name.split('/').slice(-2).join('/'), MAX_NAME_LENGTH);
 
 const listNames = (names: readonly string[], more: number): string =>
   `${names.join(', ')}${more > 0 ? ` and ${count(more)} more` : ''}`;

@@ -1,10 +1,10 @@
 /** `faultline explore PLAN`: runs many random variations of a plan. */
 import { Command, InvalidArgumentError, Option } from 'commander';
 import { availableParallelism } from 'node:os';
-import { LOSSES } from '../../../nemesis/entry.ts';
+import { DATA_LOSS_KINDS } from '../../../nemesis/entry.ts';
 import { MAX_SEEDS_IN_FLIGHT } from '../../explore/seeds-in-flight.ts';
 import { formatDuration } from '../../fields/units.ts';
-import { addOptionsOfAnyHost } from '../options/overrides.ts';
+import { addOverridesExceptHost } from '../options/overrides.ts';
 import { addShardOption } from '../options/shard-option.ts';
 import { PLAN_HELP } from '../options/plan-argument.ts';
 import { reporterOption } from '../options/reporter-option.ts';
@@ -56,7 +56,7 @@ export function exploreCommand(): Command {
       new Option(
         '--loses <what>',
         'with --moments, which data a power loss discards (see below); defaults to unsynced',
-      ).choices(['nothing', ...LOSSES]),
+      ).choices(['nothing', ...DATA_LOSS_KINDS]),
     )
     .option('--no-coverage', 'do not record which code of a program the seeds reach, nor steer by it')
     .option('--no-shrink', 'do not shrink failures to a minimal case')
@@ -85,7 +85,7 @@ export function exploreCommand(): Command {
       reporterOption('also write a report with one test case for each finding: junit=FILE, or github'),
     )
     .option('--json', 'print the report as JSON; other output goes to stderr');
-  return addOptionsOfAnyHost(
+  return addOverridesExceptHost(
     addShardOption(command),
     "first seed, incremented for each variation; defaults to the plan's seed, or a random one",
   )
@@ -131,7 +131,7 @@ Exit codes:
   255  internal error`,
     )
     .action(async (asked: string | undefined, options: ExploreCliOptions & { shrink: boolean }) => {
-      const [{ exploreFile }, { shrinkFound }] = await Promise.all([
+      const [{ exploreFile }, { shrinkRecordedFailure: shrinkFound }] = await Promise.all([
         import('./explore.ts'),
         import('../shrink/shrink.ts'),
       ]);

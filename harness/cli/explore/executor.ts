@@ -31,7 +31,7 @@ export interface Executor {
   /** The number of seeds to keep in flight. */
   readonly jobs: number;
   /** How many seeds may start before the result of an earlier seed is used to choose new variations. */
-  readonly lag: number;
+  readonly maxSeedsInFlight: number;
   /** Returns the number of threads that were used, for the report. */
   readonly threads: () => number;
   /**
@@ -44,7 +44,7 @@ export interface Executor {
   /** Describes the connected workers, for the progress line. */
   readonly workerStatus: () => string | undefined;
   /** Aborts the seeds that are still waiting for a worker. Called when the time limit is reached. */
-  readonly withdraw?: () => void;
+  readonly abortQueuedSeeds?: () => void;
   /** Aborted, with the error as its reason, if the executor fails. */
   readonly broken: AbortSignal;
   /** `isOver` is true if the campaign finished and will not be resumed. */
@@ -69,7 +69,7 @@ export function localExecutor(
     jobs,
     // A campaign of real processes runs few seeds, so let each result influence the choice of new seeds as early as
     // possible.
-    lag: trial.cost === 'thread' ? MAX_SEEDS_IN_FLIGHT : 2 * jobs - 1,
+    maxSeedsInFlight: trial.cost === 'thread' ? MAX_SEEDS_IN_FLIGHT : 2 * jobs - 1,
     record: runPlan,
     shrink,
     threads: () => jobs,

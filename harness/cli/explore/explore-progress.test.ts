@@ -18,7 +18,7 @@ const explorationResult: ExplorationResult = {
   coverage,
   code: new ReachedCode(),
   mutators: [],
-  meetings: new VariationCoverage(buildSpace(planFrom(SMALL), catalogue)),
+  variationCoverage: new VariationCoverage(buildSpace(planFrom(SMALL), catalogue)),
   failures: new Failures(),
   unknowns: new Failures(),
   known: new Failures(),

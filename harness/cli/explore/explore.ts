@@ -83,7 +83,7 @@ export async function exploreFile(
             folder,
             write,
             signal: interrupt.signal,
-            isShrunk: shrinkRun !== undefined,
+            shouldShrink: shrinkRun !== undefined,
           });
     const { workerStatus, broken, shrink, explain } = executor;
     const signal = AbortSignal.any([interrupt.signal, broken]);
@@ -226,7 +226,7 @@ interface ExploreCallbacks extends Required<
 }
 
 async function exploreWithExecutor(
-  { runner, jobs, lag, withdraw }: Executor,
+  { runner, jobs, maxSeedsInFlight: lag, abortQueuedSeeds: withdraw }: Executor,
   { plan, space, trial, catalogue, seeds, known }: Campaign,
   options: ExploreCliOptions,
   { reportProgress, surveyResult, ...callbacks }: ExploreCallbacks,

@@ -20,7 +20,7 @@ import { omittedFilesMessage } from '../../queue/packed-folder.ts';
 import { openServer, QueueUnusable } from '../../queue/redis.ts';
 import type { PackedRun } from '../../queue/wire.ts';
 import type { ShrinkReport } from '../../shrink/report.ts';
-import { FINDING_LIMITS } from '../../shrink/shrink.ts';
+import { FINDING_SHRINK_LIMITS } from '../../shrink/shrink.ts';
 import { RunFolder } from '../../store/run-folder.ts';
 import type { RunVerdict } from '../../store/verdict.ts';
 import { addShrunkRun } from '../../store/shrunk-runs.ts';
@@ -37,19 +37,19 @@ export interface QueueExecutorOptions extends SeedSelectionOptions {
   readonly queue: string;
   readonly folder: ExplorationFolder;
   readonly write: (line: string) => void;
-  readonly isShrunk: boolean;
+  readonly shouldShrink: boolean;
   /** The user's request to stop. */
   readonly signal: AbortSignal;
 }
 
 /** After this long without a response from Redis, the progress line says so; ms. */
-const SILENCE_MS = 5000;
+const NO_RESPONSE_WARNING_MS = 5000;
 
 /**
  * The number of seeds that run at the same time on real processes. More would delay the use of their results in
  * choosing new seeds.
  */
-const PROCESS_LAG = 32;
+const MAX_CONCURRENT_PROCESS_SEEDS = 32;
 
 /** Connects to the queue and returns the executor. Rejects with `QueueUnusable`. */
 export async function queueExecutor(campaign: Campaign, options: QueueExecutorOptions): Promise<Executor> {
@@ -126,7 +126,7 @@ export async function queueExecutor(campaign: Campaign, options: QueueExecutorOp
     return outcome;
   };
   const shrink: ShrinkRun = async (path, { signature, signal, write, verbose }) => {
-    write(`shrinking on a worker, for at most ${FINDING_LIMITS.budget[trial.cost] / 1000} s …`);
+    write(`shrinking on a worker, for at most ${FINDING_SHRINK_LIMITS.budget[trial.cost] / 1000} s …`);
     const loaded = loadPlan(new RunFolder(path).plan, {}, campaign.catalogue);
     if ('problems' in loaded) throw new Error(formatProblems(loaded.problems));
     const { plan: failing } = loaded;
@@ -159,18 +159,18 @@ export async function queueExecutor(campaign: Campaign, options: QueueExecutorOp
     runner: journal.wrapRunner(queueClient),
     trial: queueClient,
     jobs: MAX_SEEDS_IN_FLIGHT,
-    lag: trial.cost === 'thread' ? MAX_SEEDS_IN_FLIGHT : PROCESS_LAG,
+    maxSeedsInFlight: trial.cost === 'thread' ? MAX_SEEDS_IN_FLIGHT : MAX_CONCURRENT_PROCESS_SEEDS,
     threads: () => queueClient.cores,
     ...(trial.cost === 'thread' && { explain }),
     record,
-    shrink: options.isShrunk ? shrink : undefined,
+    shrink: options.shouldShrink ? shrink : undefined,
     workerStatus: () =>
-      server.silenceMs() >= SILENCE_MS
+      server.silenceMs() >= NO_RESPONSE_WARNING_MS
         ? `Redis at ${server.displayUrl} is not responding`
         : queueClient.workers.count === 0
           ? `no worker: ${workerInstructions(queue)}`
           : `${plural(queueClient.workers.count, 'worker')} (${plural(queueClient.workers.cores, 'core')})`,
-    withdraw: () => queueClient.withdraw(),
+    abortQueuedSeeds: () => queueClient.withdraw(),
     broken: queueClient.failureSignal,
     close: async (isOver) => {
       await queueClient.close(isOver);

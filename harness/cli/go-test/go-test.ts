@@ -6,7 +6,7 @@ import type { KnownSignatures } from '../../findings/known.ts';
 import { splitPattern, type SkippedTest } from '../../go-test/engine.ts';
 import { openPackage } from '../../go-test/go-package.ts';
 import { KeptFailures, type Recurrence } from '../../go-test/kept-failures.ts';
-import { openEngine, type OpenEngine } from '../../go-test/open-engine.ts';
+import { openEngine, type OpenedGoEngine } from '../../go-test/open-engine.ts';
 import { GoTestError } from '../../go-test/toolchain.ts';
 import type { TestCase } from '../../seeds/engine.ts';
 import { withRunnableCommands } from '../../words/own-name.ts';
@@ -48,7 +48,7 @@ export async function goTest(
   const output = humanOutput(options.json);
   const scratch = mkdtempSync(join(tmpdir(), 'faultline-go-test-'));
   const interrupt = interruption((line) => stderr.line(line));
-  let engine: OpenEngine | undefined;
+  let engine: OpenedGoEngine | undefined;
   try {
     const goPackage = await openPackage(path, scratch, interrupt.signal);
     output.line(`compiling ${path} with ${goPackage.toolchain.version}`);
@@ -93,7 +93,7 @@ interface Context {
 }
 
 async function runAll(
-  engine: OpenEngine,
+  engine: OpenedGoEngine,
   { path, kept, known, signal, repeat }: Context,
   options: GoTestOptions,
 ): Promise<ExitCode> {
@@ -181,7 +181,7 @@ async function runAll(
 
 /** Shrinks the holds of each failure in turn, while there is time. */
 async function explainFailures(
-  { holds }: OpenEngine,
+  { holds }: OpenedGoEngine,
   failures: readonly TestCase[],
   signal: AbortSignal,
 ): Promise<readonly (HoldExplanation | undefined)[]> {

@@ -122,7 +122,7 @@ function missingShardLines({
   campaign: { of },
   missing,
   records,
-  differs,
+  differenceFromLargest: differs,
 }: MergedCampaign): readonly string[] {
   const interrupted = records.filter(({ record }) => record.interrupted).map(({ record }) => record.shard);
   const named = (shards: readonly number[]): string => shards.map((shard) => `${shard}/${of}`).join(', ');

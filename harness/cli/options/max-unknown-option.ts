@@ -1,11 +1,11 @@
 /** The option `--max-unknown`. */
 import { InvalidArgumentError, Option } from 'commander';
-import { MAX_UNKNOWN } from '../../findings/gate.ts';
+import { MAX_UNKNOWN_FRACTION } from '../../findings/gate.ts';
 
 export function maxUnknownOption(): Option {
   return new Option('--max-unknown <share>', 'share of unknown runs that is tolerated, such as 5% or 0.05')
     .argParser(toShare)
-    .default(MAX_UNKNOWN, `${100 * MAX_UNKNOWN}%`);
+    .default(MAX_UNKNOWN_FRACTION, `${100 * MAX_UNKNOWN_FRACTION}%`);
 }
 
 function toShare(text: string): number {

@@ -16,14 +16,14 @@ export interface OverrideOptions {
 }
 
 export function addOverrideOptions(command: Command): Command {
-  return addOptionsOfAnyHost(command, "override the plan's seed").option(
+  return addOverridesExceptHost(command, "override the plan's seed").option(
     '--host <name>',
     'how nodes run, such as sim, netns or lockstep (see "faultline list hosts"); overrides the plan',
   );
 }
 
 /** Adds the override options except `--host`. `seed` is the help text for `--seed`. */
-export function addOptionsOfAnyHost(command: Command, seed: string): Command {
+export function addOverridesExceptHost(command: Command, seed: string): Command {
   return command
     .addOption(setOption())
     .option('--seed <number>', seed)

@@ -20,7 +20,7 @@ import { elideMiddle } from '../../words/text.ts';
 import { plainPrinter } from '../shared/plain.ts';
 import type { VerboseOptions } from '../options/verbose-option.ts';
 
-export interface TimesOptions extends VerboseOptions {
+export interface RepeatedReplayOptions extends VerboseOptions {
   readonly times: number;
   readonly out: string;
   readonly json: boolean;
@@ -39,7 +39,11 @@ interface Outcome {
 }
 
 /** Returns exit code 0 if the violation occurred at least once, and 1 otherwise. */
-export async function replayTimes(run: RunFolder, plan: Plan, options: TimesOptions): Promise<ExitCode> {
+export async function replayTimes(
+  run: RunFolder,
+  plan: Plan,
+  options: RepeatedReplayOptions,
+): Promise<ExitCode> {
   const { times, out, json, signal, write, schedule } = options;
   const sought = violationOfRun(run);
   const outcomes: Outcome[] = [];

@@ -11,14 +11,14 @@ test('parallel runs respect the job limit, and their outcomes are returned in in
   let running = 0;
   const done = runInParallel(scheduledRuns, {
     jobs: 2,
-    refusal: () => undefined,
+    skipReason: () => undefined,
     run: async (turn) => {
       expect(++running).toBeLessThanOrEqual(2);
       await new Promise<void>((end) => ends.push(end));
       running--;
       return nameOf(turn);
     },
-    notRun: (turn) => `not ${nameOf(turn)}`,
+    skippedOutcome: (turn) => `not ${nameOf(turn)}`,
   });
   // Finish the runs in reverse order of their start.
   for (let over = 0; over < scheduledRuns.length; over++) {
@@ -32,12 +32,12 @@ test('whether a queued run starts is decided only when a job becomes free', asyn
   let over = 0;
   const outcomes = await runInParallel(scheduledRuns, {
     jobs: 1,
-    refusal: () => (over >= 2 ? 'no time' : undefined),
+    skipReason: () => (over >= 2 ? 'no time' : undefined),
     run: async (turn) => {
       over++;
       return nameOf(turn);
     },
-    notRun: (turn, why) => `${nameOf(turn)}: ${why}`,
+    skippedOutcome: (turn, why) => `${nameOf(turn)}: ${why}`,
   });
   expect(outcomes).toEqual(['run 0', 'run 1', 'run 2: no time', 'run 3: no time']);
 });

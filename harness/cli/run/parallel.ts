@@ -4,15 +4,15 @@ import type { ScheduledRun } from './turns.ts';
 export interface ParallelRunOptions<Outcome> {
   readonly jobs: number;
   /** Called just before a run starts. Returns a reason to skip it, or undefined to proceed. */
-  readonly refusal: (turn: ScheduledRun) => string | undefined;
+  readonly skipReason: (turn: ScheduledRun) => string | undefined;
   readonly run: (turn: ScheduledRun) => Promise<Outcome>;
-  readonly notRun: (turn: ScheduledRun, why: string) => Outcome;
+  readonly skippedOutcome: (turn: ScheduledRun, why: string) => Outcome;
 }
 
 /** Rejects if `run` rejects. */
 export async function runInParallel<Outcome>(
   turns: readonly ScheduledRun[],
-  { jobs, refusal, run, notRun }: ParallelRunOptions<Outcome>,
+  { jobs, skipReason: refusal, run, skippedOutcome: notRun }: ParallelRunOptions<Outcome>,
 ): Promise<readonly Outcome[]> {
   const outcomes: Outcome[] = [];
   let next = 0;

@@ -11,7 +11,7 @@ import { loadCatalogue } from '../../plan/index.ts';
 import { resolvePlan } from '../../plan/resolve.ts';
 import { runVerdictSchema, type RunVerdict } from '../../store/verdict.ts';
 import { Terminal } from '../../tui/testing/terminal.ts';
-import { canDashboard } from './run-view.ts';
+import { canShowDashboard } from './run-view.ts';
 
 const cliPath = fileURLToPath(new URL('../../../dist/harness/cli/main.js', import.meta.url));
 const plansFolder = fileURLToPath(new URL('../../../plans/', import.meta.url));
@@ -247,6 +247,6 @@ describe('the dashboard needs an interactive terminal and a real-time run', asyn
     ['a simulation', false, 'sim', { stdin: tty, stdout: tty, env: {} }],
   ])(
     'the dashboard is used only on an interactive terminal in real time (%s: %s)',
-    (_, can, host, terminal) => expect(canDashboard(planOn(host), terminal)).toBe(can),
+    (_, can, host, terminal) => expect(canShowDashboard(planOn(host), terminal)).toBe(can),
   );
 });

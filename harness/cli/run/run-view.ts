@@ -31,7 +31,7 @@ export interface TerminalInfo {
 }
 
 /** Returns whether the dashboard can be used, which requires an interactive terminal and a run in real time. */
-export function canDashboard(plan: Plan, { stdin, stdout, env }: TerminalInfo): boolean {
+export function canShowDashboard(plan: Plan, { stdin, stdout, env }: TerminalInfo): boolean {
   if (stdin.isTTY !== true || stdout.isTTY !== true || executionOf(plan).isVirtual) return false;
   return !isCi(env) && env['TERM'] !== 'dumb';
 }

@@ -24,7 +24,7 @@ import { checkSharedSeed } from '../options/shard-option.ts';
 import type { Reporter } from '../options/reporter-option.ts';
 import { report, whyUnwritable } from '../shared/reporters.ts';
 import { runCase } from '../../report/outcome.ts';
-import { canDashboard, isCi, plainView, quietView, type RunView } from './run-view.ts';
+import { canShowDashboard, isCi, plainView, quietView, type RunView } from './run-view.ts';
 import { outcomeLines, summaryLines, type PlanOutcome } from './summary.ts';
 import { exitCodeForVerdict } from '../shared/verdict-exit.ts';
 import { fitsBudget, scheduleRuns, type ScheduledRun } from './turns.ts';
@@ -112,7 +112,7 @@ export async function runLoaded(plans: readonly LoadedPlan[], options: RunCliOpt
   const isQuiet = options.quiet ?? (turns.length > 1 && isAlone && !options.verbose && isCi(process.env));
   const outcomes = await runInParallel(turns, {
     jobs,
-    refusal: (turn) => {
+    skipReason: (turn) => {
       if (signal.aborted) return 'not run: interrupted';
       const fits = fitsBudget(turn, Date.now() - started.getTime(), options.budget);
       return fits ? undefined : 'not run: the budget was used up';
@@ -127,7 +127,7 @@ export async function runLoaded(plans: readonly LoadedPlan[], options: RunCliOpt
       }
       if (turn !== turns[0]) write('');
       const place = { runNumber: turns.indexOf(turn) + 1, runCount: turns.length };
-      const isLive = !options.plain && !options.json && canDashboard(turn.plan, process);
+      const isLive = !options.plain && !options.json && canShowDashboard(turn.plan, process);
       view = isLive
         ? (await import('./dashboard-view.ts')).dashboardView(place, write, options)
         : plainView(write, options);
@@ -135,7 +135,7 @@ export async function runLoaded(plans: readonly LoadedPlan[], options: RunCliOpt
       view = undefined;
       return outcome;
     },
-    notRun: skippedRunOutcome,
+    skippedOutcome: skippedRunOutcome,
   });
   interrupt.dispose();
   if (turns.length > 1) for (const line of ['', ...summaryLines(outcomes, isQuiet)]) write(line);

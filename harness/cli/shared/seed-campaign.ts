@@ -1,6 +1,6 @@
 /** Runs the seeds of `exec` or `go-test`, and shows their progress. */
 import type { Verdict } from '../../../checkers/types.ts';
-import { MAX_UNKNOWN, verdictOfSeeds, whyInconclusive } from '../../findings/gate.ts';
+import { MAX_UNKNOWN_FRACTION, verdictOfSeeds, whyInconclusive } from '../../findings/gate.ts';
 import type { KnownSignatures } from '../../findings/known.ts';
 import type { Engine, SeedRun } from '../../seeds/engine.ts';
 import { FindingGroups, type FindingGroup } from '../../seeds/finding-groups.ts';
@@ -49,7 +49,13 @@ export async function runCampaign<Run extends SeedRun>(
   options: SeedOptions,
   { unit, known, signal, onRun }: CampaignHooks<Run>,
 ): Promise<Campaign<Run>> {
-  const { seed: firstSeed = 1, seeds = 1, jobs, failFast = false, maxUnknown = MAX_UNKNOWN } = options;
+  const {
+    seed: firstSeed = 1,
+    seeds = 1,
+    jobs,
+    failFast = false,
+    maxUnknown = MAX_UNKNOWN_FRACTION,
+  } = options;
   const total = engine.tests.length * seeds;
   const [started, start] = [new Date(), performance.now()];
   const groups = new FindingGroups<Run>(known);

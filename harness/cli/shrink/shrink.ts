@@ -8,7 +8,7 @@ import { findPlans, parseDuration, type Catalogue, type Overrides, type Plan } f
 import { systemEntryOf } from '../../explore/space.ts';
 import { recordShrunk, type RecordedShrink } from '../../shrink/record.ts';
 import type { Progress } from '../../shrink/search.ts';
-import { FINDING_LIMITS, shrinkRun } from '../../shrink/shrink.ts';
+import { FINDING_SHRINK_LIMITS, shrinkRun } from '../../shrink/shrink.ts';
 import { trialOf } from '../../trial/index.ts';
 import { findRunFolder, RunFolder } from '../../store/run-folder.ts';
 import { EXIT, type ExitCode } from '../exit-codes.ts';
@@ -50,7 +50,7 @@ export interface ShrinkCliOptions extends VerboseOptions {
 const DEFAULT_BUDGET_MS = { usual: 60_000, program: 300_000 };
 
 /** The interval in ms between progress lines when there is no terminal. */
-const QUIET_MS = 5000;
+const PROGRESS_LOG_INTERVAL_MS = 5000;
 
 export async function shrink(path: string, options: ShrinkCliOptions): Promise<ExitCode> {
   const budget = options.budget === undefined ? undefined : parseDuration(options.budget, { positive: true });
@@ -152,20 +152,23 @@ async function shrinkSql(
 }
 
 /** Shrinks a failing run that `explore` has recorded, on the host that found the failure. */
-export const shrinkFound: ShrinkFound = async (folder, { signature, out, signal, write, verbose }) => {
+export const shrinkRecordedFailure: ShrinkFound = async (
+  folder,
+  { signature, out, signal, write, verbose },
+) => {
   const { plan: file } = new RunFolder(folder);
   const loaded = await loadPlans([file], {});
   if (loaded === undefined) throw new Error(`the plan of a recorded run is invalid: ${file}`);
   const { catalogue } = loaded;
   const { plan } = loaded.plans[0]!;
-  const budget = FINDING_LIMITS.budget[trialOf(plan).cost];
+  const budget = FINDING_SHRINK_LIMITS.budget[trialOf(plan).cost];
   write(`shrinking, for at most ${budget / 1000} s …`);
   const script = mayBeScript(signature)
     ? await shrinkToScript(new RunFolder(folder), { yes: true }, { budget, signal, write })
     : undefined;
   for (const line of script?.lines ?? []) write(line);
   if (script !== undefined) return true;
-  const { confirmations } = FINDING_LIMITS;
+  const { confirmations } = FINDING_SHRINK_LIMITS;
   const result = await shrinkFirstFailing([plan], {
     signature,
     catalogue,
@@ -266,7 +269,7 @@ function pathOf(folder: string): string {
 
 /** Prints progress: updated in place on a terminal, otherwise as a line every few seconds. */
 function progressPrinter(): { show(progress: Progress): void; end(): void } {
-  const status = statusLine(stderr, { logEveryMs: QUIET_MS });
+  const status = statusLine(stderr, { logEveryMs: PROGRESS_LOG_INTERVAL_MS });
   return {
     show: ({ pass, size, tried }) =>
       status.show((elapsed) => {

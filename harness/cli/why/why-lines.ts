@@ -3,7 +3,7 @@ import chalk from 'chalk';
 import {
   functionsByTime,
   type Tally,
-  type Why,
+  type WhyReport,
   type WhyEvent,
   type WhyFactor,
   type WhyFunctions,
@@ -21,7 +21,7 @@ const MAX_LISTED = 6;
 const formatFailureRatio = ({ runs, failed }: Tally): string => `${count(failed)} of ${count(runs)}`;
 const safeText = (text: string): string => printableLine(elideMiddle(text));
 
-export function whyLines(why: Why): readonly string[] {
+export function whyLines(why: WhyReport): readonly string[] {
   const { finding, timeline, factors, notes, runs, undecided, elapsedMs } = why;
   const realTime = why.isDeterministic
     ? []
@@ -139,7 +139,7 @@ function namesOf(factors: readonly WhyFactor[]): string {
     .join('; ');
 }
 
-function functionLines(why: Why): readonly string[] {
+function functionLines(why: WhyReport): readonly string[] {
   if (why.functions === undefined)
     return ['Not compared: no neighbour with recorded functions passed within the budget.'];
   const others = plural(why.functions.neighbours, 'passing neighbour');

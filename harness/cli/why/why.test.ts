@@ -6,7 +6,7 @@ import { execa } from 'execa';
 import { expect, onTestFinished, test } from 'vitest';
 import { buildFixtures, isInstalled } from '../../hosts/lockstep/holds/testing/compile.ts';
 import { lockstepAvailability } from '../../hosts/lockstep/index.ts';
-import { readWhy, type Why } from '../../store/why.ts';
+import { readWhy, type WhyReport } from '../../store/why.ts';
 import { faultlineIn } from '../testing/in-process.ts';
 
 const CLI_PATH = join(import.meta.dirname, '../../../dist/harness/cli/main.js');
@@ -44,7 +44,7 @@ async function recordFailingRun(folder: string): Promise<string> {
   return realpathSync(join(folder, 'results/latest'));
 }
 
-const factorsWithConclusion = ({ factors }: Why, conclusion: string): readonly string[] =>
+const factorsWithConclusion = ({ factors }: WhyReport, conclusion: string): readonly string[] =>
   factors.filter((factor) => factor.conclusion === conclusion).map(({ id }) => id);
 
 test(
@@ -117,7 +117,7 @@ test.runIf(canHold)(
     const seed = /output: +(\S+)\/output.log/.exec(seeds.stdout)![1]!;
     const why = JSON.parse(
       (await faultlineIn(folder, 'why', seed, '--budget', '1h', '--json')).stdout,
-    ) as Why;
+    ) as WhyReport;
     expect(factorsWithConclusion(why, 'necessary')).toContainEqual(
       expect.stringMatching(/^hold: in increment \(counter.c:\d+\)/),
     );

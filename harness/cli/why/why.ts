@@ -5,7 +5,7 @@ import { readSummary } from '../../hosts/lockstep/index.ts';
 import { isCommandFolder } from '../../seeds/saved-command.ts';
 import { inputsChangedOnDisk } from '../../store/inputs.ts';
 import { replaceFileAtomically } from '../../store/run-files.ts';
-import { readWhy, WHY_FILE, type Why } from '../../store/why.ts';
+import { readWhy, WHY_FILE, type WhyReport } from '../../store/why.ts';
 import { analyze } from '../../why/analysis.ts';
 import { commandSubject } from '../../why/command-subject.ts';
 import { planSubject } from '../../why/plan-subject.ts';
@@ -78,7 +78,7 @@ async function explainFailure<Case extends Branchable>(
   const changed = inputsChangedOnDisk(folder);
   stderr.lines(changedLines(changed));
   const seconds = (ms: number): number => Math.round(ms / 1000);
-  let result: Why | undefined;
+  let result: WhyReport | undefined;
   try {
     result = await analyze(subject, {
       budget,
@@ -112,7 +112,7 @@ async function explainFailure<Case extends Branchable>(
 }
 
 /** Returns the commands that show the interval in detail. */
-function nextStepLines(folder: string, path: string, { timeline }: Why): readonly string[] {
+function nextStepLines(folder: string, path: string, { timeline }: WhyReport): readonly string[] {
   if (!timeline?.interval) return [];
   const { from, to } = timeline.interval;
   const [run, isTraced] = [shellWord(path), readSummary(folder) !== undefined];
@@ -126,7 +126,7 @@ function nextStepLines(folder: string, path: string, { timeline }: Why): readonl
 }
 
 /** An interrupted analysis does not replace a complete one. */
-function savedLine(folder: string, path: string, result: Why): string {
+function savedLine(folder: string, path: string, result: WhyReport): string {
   if (result.interrupted && readWhy(folder)?.interrupted === false)
     return `${WHY_FILE} keeps the earlier result`;
   try {

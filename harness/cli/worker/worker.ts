@@ -1,7 +1,7 @@
 /** Implements `faultline worker`: runs seeds from any campaign on the queue. */
 import { hostname } from 'node:os';
 import { resolve } from 'node:path';
-import { THREAD_MEMORY } from '../../explore/threads.ts';
+import { THREAD_MEMORY_BYTES } from '../../explore/threads.ts';
 import { programVersion } from '../../queue/identity.ts';
 import { openServer, QueueUnusable, type Server } from '../../queue/redis.ts';
 import { runWorker, type WorkerEvent } from '../../queue/worker.ts';
@@ -43,7 +43,7 @@ export async function worker({
       abilities: able,
       idle,
       threads: jobs,
-      memory: THREAD_MEMORY,
+      memory: THREAD_MEMORY_BYTES,
       signal: interrupt.signal,
       name: `${hostname()}-${process.pid}`,
       onEvent: (event) => {

@@ -19,7 +19,7 @@ export function escapeBinary(bytes: Buffer): string {
 
 export class Connection {
   /** Whether each packet is acknowledged. gdb turns this off on a reliable connection. */
-  acknowledges = true;
+  isAckEnabled = true;
   readonly #socket: Socket;
   readonly #packets: string[] = [];
   #wakeReader = (): void => undefined;
@@ -37,7 +37,7 @@ export class Connection {
       ) {
         if (token[0] === INTERRUPT_BYTE) onInterrupt();
         if (token[1] === undefined) continue;
-        if (this.acknowledges) socket.write('+');
+        if (this.isAckEnabled) socket.write('+');
         this.#packets.push(token[1]);
       }
       this.#wakeReader();

@@ -1,8 +1,8 @@
 /** Serves one connection of gdb's remote protocol, in all-stop mode. This file has the packets that move the run. */
 import type { Socket } from 'node:net';
 import { constants } from 'node:os';
-import type { ResumeOrder, WatchedRange } from '../../hosts/lockstep/debug-protocol.ts';
-import { Reverse, type ReverseStop } from '../reverse.ts';
+import type { ResumeCommand, WatchedRange } from '../../hosts/lockstep/debug-protocol.ts';
+import { ReverseExecutor, type ReverseStop } from '../reverse.ts';
 import type { Session } from '../session.ts';
 import { endText, formatStopPosition } from '../stop-text.ts';
 import { Connection, fromHex, hexNumbers } from './connection.ts';
@@ -26,7 +26,7 @@ const SUPPORTED_FEATURES = [
 ].join(';');
 const { SIGINT, SIGTRAP } = constants.signals;
 const DYNAMIC_LOADER = /\/ld-[^/]*\.so[.\d]*$/;
-const TOO_FAR =
+const REVERSE_STEP_LIMIT_MESSAGE =
   'The previous instruction is too far back to step to. Set a breakpoint, and use reverse-continue.';
 
 const hexByte = (value: number): string => value.toString(16).padStart(2, '0');
@@ -40,7 +40,7 @@ class Stub {
   readonly #session: Session;
   readonly #connection: Connection;
   readonly #inspection: Inspection;
-  readonly #reverseExecution: Reverse;
+  readonly #reverseExecution: ReverseExecutor;
   readonly #insertedTraps = new InsertedTraps();
   #passedSignals: readonly number[] = [];
   /** The thread that `bs` steps back. */
@@ -50,7 +50,7 @@ class Stub {
   constructor(socket: Socket, session: Session) {
     this.#session = session;
     this.#inspection = new Inspection(session);
-    this.#reverseExecution = new Reverse(session);
+    this.#reverseExecution = new ReverseExecutor(session);
     this.#connection = new Connection(
       socket,
       () => this.#reverseExecution.interrupt() || session.replay.interrupt(),
@@ -74,7 +74,7 @@ class Stub {
 
   readonly #routes: PacketHandlers = [
     [/^qSupported/, () => SUPPORTED_FEATURES],
-    [/^QStartNoAckMode$/, () => this.#runAndConfirm(() => (this.#connection.acknowledges = false))],
+    [/^QStartNoAckMode$/, () => this.#runAndConfirm(() => (this.#connection.isAckEnabled = false))],
     [/^QPassSignals:(.*)/, (list) => this.#runAndConfirm(() => (this.#passedSignals = linuxSignals(list)))],
     [/^Hc(.*)/, (id) => this.#runAndConfirm(() => (this.#steppedThread = tidOf(id)))],
     [/^(?:D|vKill)/, () => this.#runAndConfirm(() => (this.#isDetached = true))],
@@ -109,7 +109,7 @@ class Stub {
   }
 
   /** The signal of a `C` or `S` is ignored: the program gets the one that it got in the recording. */
-  async #resume(threads: Pick<ResumeOrder, 'stepped' | 'only'>): Promise<string> {
+  async #resume(threads: Pick<ResumeCommand, 'stepped' | 'only'>): Promise<string> {
     const stop = await this.#session.resume({
       kind: 'resume',
       traps: this.#insertedTraps.traps,
@@ -135,7 +135,7 @@ class Stub {
   }
 
   #reverseStopReply({ reason, watch }: ReverseStop): string {
-    if (reason === 'too far') this.#connection.print(TOO_FAR);
+    if (reason === 'too far') this.#connection.print(REVERSE_STEP_LIMIT_MESSAGE);
     if (reason === 'start' || reason === 'too far') return this.#stopReply(SIGTRAP, 'replaylog:begin;');
     return this.#stopReply(
       reason === 'interrupt' ? SIGINT : SIGTRAP,
@@ -176,7 +176,7 @@ function watchReason(watch: WatchedRange | undefined): string {
 }
 
 /** Parses the actions of `vCont`, such as `s:p64.65;c`. */
-function parseResumeActions(actions: string): Pick<ResumeOrder, 'stepped' | 'only'> {
+function parseResumeActions(actions: string): Pick<ResumeCommand, 'stepped' | 'only'> {
   const parsed = actions
     .split(';')
     .map((action) => ({ steps: /^s/i.test(action), tid: tidOf(action.split(':')[1]) }));

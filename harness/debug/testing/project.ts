@@ -22,13 +22,13 @@ type Command = ResultPromise<{ reject: false; all: true }>;
 export class Project {
   readonly folder = mkdtempSync(join(tmpdir(), 'faultline-project-'));
   /** The `TMPDIR` of the commands. */
-  readonly temporary = join(this.folder, 'tmp');
+  readonly tempFolder = join(this.folder, 'tmp');
   env: Record<string, string> = {};
 
   /** `build` is a shell command. */
   static async create(build: string): Promise<Project> {
     const project = new Project();
-    const { folder, temporary } = project;
+    const { folder, tempFolder: temporary } = project;
     onTestFinished(() => rmSync(folder, { recursive: true, force: true, maxRetries: 3 }));
     chmodSync(folder, 0o755);
     mkdirSync(temporary);
@@ -38,7 +38,7 @@ export class Project {
   }
 
   faultline(...args: readonly string[]): Command {
-    const env = { NO_COLOR: '1', DEBUGINFOD_URLS: '', TMPDIR: this.temporary, ...this.env };
+    const env = { NO_COLOR: '1', DEBUGINFOD_URLS: '', TMPDIR: this.tempFolder, ...this.env };
     return execa(process.execPath, [CLI, ...args], { cwd: this.folder, reject: false, all: true, env });
   }
 
@@ -89,5 +89,5 @@ export class Project {
 }
 
 /** Returns the values that gdb has printed, in order. */
-export const printed = (output: string): string[] =>
+export const gdbPrintedValues = (output: string): string[] =>
   [...output.matchAll(/^\$\d+ = (.*)$/gm)].map(([, value]) => value!);

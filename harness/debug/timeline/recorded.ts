@@ -14,7 +14,7 @@ import type { RunFolder } from '../../store/run-folder.ts';
 import type { TraceEvent } from './event.ts';
 
 export function* historyEvents({ history }: RunFolder): Generator<TraceEvent> {
-  const { answeredBy, faultStarts } = readCompletions(history);
+  const { nodeByInvocation: answeredBy, faultStarts } = readCompletions(history);
   const targets = new Map<Op['process'], readonly string[]>();
   const shown = new Set([...faultStarts.values()].map(({ index }) => index));
   for (const recorded of readHistory(history)) {
@@ -43,7 +43,7 @@ export function* historyEvents({ history }: RunFolder): Generator<TraceEvent> {
 
 /** What a history says only when an operation or a fault completes, by the index of its invocation. */
 interface Completions {
-  readonly answeredBy: ReadonlyMap<number, string>;
+  readonly nodeByInvocation: ReadonlyMap<number, string>;
   readonly faultStarts: ReadonlyMap<number, Op>;
 }
 
@@ -57,7 +57,7 @@ function readCompletions(history: string): Completions {
     else if (op.node !== undefined && isClientOp(op)) answeredBy.set(invocation!, op.node);
     else if (op.type === 'ok' && isFault(op) && op.f.endsWith('.start')) faultStarts.set(invocation!, op);
   }
-  return { answeredBy, faultStarts };
+  return { nodeByInvocation: answeredBy, faultStarts };
 }
 
 const isFault = ({ process }: Op): boolean => String(process).startsWith('nemesis');

@@ -9,8 +9,8 @@ import { milliseconds } from '../../words/text.ts';
 import type { TraceEvent } from './event.ts';
 
 /** A shorter wait is mostly the steps of other threads, in ns. */
-const LONG_WAIT = 1e6;
-const RETURNS_ADDRESS = ['mmap', 'mremap', 'brk', 'shmat'];
+const LONG_WAIT_NS = 1e6;
+const ADDRESS_RETURNING_SYSCALLS = ['mmap', 'mremap', 'brk', 'shmat'];
 
 /** `folder` is that of the replay. */
 export function* replayedEvents(folder: string): Generator<TraceEvent> {
@@ -47,10 +47,10 @@ function callText(entry: Exclude<TimelineEntry, { readonly kind: 'output' }>): s
       ? '?'
       : error !== undefined
         ? `-1 ${error}`
-        : RETURNS_ADDRESS.includes(call)
+        : ADDRESS_RETURNING_SYSCALLS.includes(call)
           ? `0x${result.toString(16)}`
           : result;
-  return `${call}(${args.join(', ')}) = ${value}${time - began < LONG_WAIT ? '' : `, after ${milliseconds((time - began) / 1e6)}`}`;
+  return `${call}(${args.join(', ')}) = ${value}${time - began < LONG_WAIT_NS ? '' : `, after ${milliseconds((time - began) / 1e6)}`}`;
 }
 
 type OutputEntry = TimelineEntry & { readonly kind: 'output' };

@@ -7,12 +7,12 @@ import { mayTakeEffect, type ObservedOperation } from '../operation.ts';
 import { describeOperation } from '../phrases.ts';
 import { displayValue } from '../value.ts';
 import { describeResponse } from './loss.ts';
-import { capitalize, firstInvalidObject, type Topic } from './topic.ts';
+import { capitalize, firstInvalidObject, type ViolationExplainer } from './topic.ts';
 
 const totalOf = ({ result }: ObservedOperation): number =>
   Object.values(result as Record<string, number>).reduce((sum, balance) => sum + balance, 0);
 
-export function bankTopic(check: CheckResult): Topic {
+export function bankExplainer(check: CheckResult): ViolationExplainer {
   const { key, details } = firstInvalidObject<BankDetails>(check);
   const wrong = details.errors.first[0]!;
   /** The last read that completed before the read with the wrong total, and the last read in the history. */

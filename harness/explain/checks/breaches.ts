@@ -3,7 +3,7 @@ import type { BreachDetails } from '../../../checkers/breaches.ts';
 import type { CheckResult } from '../../../checkers/types.ts';
 import type { ObservedOperation } from '../operation.ts';
 import { completedAt, invokedAt } from '../phrases.ts';
-import { capitalize, type Topic } from './topic.ts';
+import { capitalize, type ViolationExplainer } from './topic.ts';
 
 const RULE_TEXTS: { readonly [kind: string]: string } = {
   'position went back': 'A write that is invoked after another was acknowledged must get a higher position.',
@@ -36,7 +36,7 @@ const OUTCOME_PHRASES = {
   unknown: 'ended with an unknown outcome',
 };
 
-export function breachTopic({ details }: CheckResult): Topic {
+export function ruleViolationExplainer({ details }: CheckResult): ViolationExplainer {
   const { kind, what, ops } = (details as BreachDetails).breaches.first[0]!;
   return {
     retain: (act) => (ops.includes(act.op) ? act : undefined),

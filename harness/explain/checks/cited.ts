@@ -3,7 +3,7 @@ import { checkersByName, type CheckerName } from '../../../checkers/catalogue.ts
 import type { CheckResult } from '../../../checkers/types.ts';
 import { isList, memberOf } from '../../../history/json.ts';
 import type { Json } from '../../../history/op.ts';
-import { capitalize, outcomeSentence, type Topic } from './topic.ts';
+import { capitalize, outcomeSentence, type ViolationExplainer } from './topic.ts';
 
 const MAX_CITED_OPS = 6;
 
@@ -25,7 +25,7 @@ export const GENERAL_PATTERNS: { readonly [checker: string]: string } = {
   goals: 'missed goal',
 };
 
-export function citedTopic(check: CheckResult): Topic {
+export function citedOperationsExplainer(check: CheckResult): ViolationExplainer {
   const { checker, summary } = check;
   const wanted = new Set([...indicesInText(summary), ...indicesInDetails(check)]);
   const rule = Object.hasOwn(checkersByName, checker)

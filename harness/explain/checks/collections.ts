@@ -9,7 +9,7 @@ import { isBefore, mayTakeEffect, type ObservedOperation } from '../operation.ts
 import { invokedAt, describeFailedWithEffect, typeHint, describeOperation } from '../phrases.ts';
 import { isSameValue, displayValue } from '../value.ts';
 import { describeResponse, lossSentences } from './loss.ts';
-import { capitalize, firstInvalidObject, type CheckExplanation, type Topic } from './topic.ts';
+import { capitalize, firstInvalidObject, type CheckExplanation, type ViolationExplainer } from './topic.ts';
 
 const SUSPECT_KINDS = ['unexpected', 'phantom', 'early', 'refused', 'duplicated'];
 
@@ -28,7 +28,7 @@ function firstSuspectElement(details: Json, summary: string): Json | undefined {
 }
 
 /** Explains a violation of a set. Keeps only the contents of the last read, to limit memory use. */
-export function setTopic(check: CheckResult): Topic {
+export function setExplainer(check: CheckResult): ViolationExplainer {
   const { key, details } = firstInvalidObject(check);
   const suspect = firstSuspectElement(details, check.summary);
   const firstLost = memberOf(memberOf(details, 'lost'), 'first');
@@ -89,7 +89,7 @@ export function setTopic(check: CheckResult): Topic {
   };
 }
 
-export function queueTopic(check: CheckResult): Topic {
+export function queueExplainer(check: CheckResult): ViolationExplainer {
   const { key, details } = firstInvalidObject<TotalQueueDetails>(check);
   return {
     retain: (act) => ((act.key ?? '') === key ? act : undefined),

@@ -6,7 +6,7 @@ import type { CheckResult } from '../../../checkers/types.ts';
 import { mayTakeEffect, type ObservedOperation } from '../operation.ts';
 import { describeOperation } from '../phrases.ts';
 import { describeResponse } from './loss.ts';
-import { capitalize, firstInvalidObject, type CheckExplanation, type Topic } from './topic.ts';
+import { capitalize, firstInvalidObject, type CheckExplanation, type ViolationExplainer } from './topic.ts';
 
 const MAX_READS = 3;
 
@@ -66,7 +66,7 @@ function explainCounterReads(
   };
 }
 
-export function counterTopic(check: CheckResult): Topic {
+export function counterExplainer(check: CheckResult): ViolationExplainer {
   const { key, details } = firstInvalidObject<CounterDetails>(check);
   const { invoked, completed, lower, upper } = details.errors.first[0]!;
   const additions = new AdditionSums(invoked, completed);
@@ -84,7 +84,7 @@ export function counterTopic(check: CheckResult): Topic {
   };
 }
 
-export function finalSumTopic({ details }: CheckResult): Topic {
+export function finalSumExplainer({ details }: CheckResult): ViolationExplainer {
   const { wrong, nodes } = details as FinalSumDetails;
   const wanted = new Set(wrong.slice(0, MAX_READS).map((node) => nodes[node]!.index));
   const additions = new AdditionSums(Infinity, Infinity);

@@ -6,47 +6,50 @@ import { isClientOp, type Op, type ProcessId } from '../../../history/op.ts';
 import { observedOperationOf, type ObservedOperation } from '../operation.ts';
 import { periodOf, WHOLE_RUN, type ProofPeriod } from '../power-losses.ts';
 import type { ViolationText } from '../phrases.ts';
-import { bankTopic } from './bank.ts';
-import { breachTopic } from './breaches.ts';
-import { citedTopic } from './cited.ts';
-import { queueTopic, setTopic } from './collections.ts';
-import { counterTopic, finalSumTopic } from './counters.ts';
-import { invariantsTopic } from './invariants.ts';
+import { bankExplainer } from './bank.ts';
+import { ruleViolationExplainer } from './breaches.ts';
+import { citedOperationsExplainer } from './cited.ts';
+import { queueExplainer, setExplainer } from './collections.ts';
+import { counterExplainer, finalSumExplainer } from './counters.ts';
+import { invariantsExplainer } from './invariants.ts';
 import { lostAppends } from './loss.ts';
-import { drawsTopic, sequentialTopic } from './orders.ts';
-import { echoTopic, ticksTopic, uniqueIdsTopic } from './responses.ts';
-import type { CheckExplanation, Topic } from './topic.ts';
+import { drawsCheckExplainer, sequentialExplainer } from './orders.ts';
+import { echoExplainer, ticksCheckExplainer, uniqueIdsExplainer } from './responses.ts';
+import type { CheckExplanation, ViolationExplainer } from './topic.ts';
 
-const TOPIC_BY_CHECKER: { readonly [checker: string]: (check: CheckResult) => Topic } = {
-  set: setTopic,
-  'set-full': setTopic,
-  'total-queue': queueTopic,
+const EXPLAINER_BY_CHECKER: { readonly [checker: string]: (check: CheckResult) => ViolationExplainer } = {
+  set: setExplainer,
+  'set-full': setExplainer,
+  'total-queue': queueExplainer,
   durability: lostAppends,
-  bank: bankTopic,
-  counter: counterTopic,
-  'final-sum': finalSumTopic,
-  ticks: ticksTopic,
-  'unique-ids': uniqueIdsTopic,
-  echo: echoTopic,
-  sequential: sequentialTopic,
-  draws: drawsTopic,
-  watch: breachTopic,
-  lease: breachTopic,
-  invariants: invariantsTopic,
+  bank: bankExplainer,
+  counter: counterExplainer,
+  'final-sum': finalSumExplainer,
+  ticks: ticksCheckExplainer,
+  'unique-ids': uniqueIdsExplainer,
+  echo: echoExplainer,
+  sequential: sequentialExplainer,
+  draws: drawsCheckExplainer,
+  watch: ruleViolationExplainer,
+  lease: ruleViolationExplainer,
+  invariants: invariantsExplainer,
 };
 
 /** Takes all ops of the history in order. */
 export class CheckExplainer {
   /** Ordered from most to least specific. The last topic always produces an explanation. */
-  readonly #topics: readonly { readonly topic: Topic; readonly acts: ObservedOperation[] }[];
+  readonly #explainers: readonly { readonly topic: ViolationExplainer; readonly acts: ObservedOperation[] }[];
   readonly #openOperations = new Map<ProcessId, Op>();
   readonly #faults = new FaultLog();
   /** The time span of the operations that the explanation cites. Set by `finish`. */
   period: ProofPeriod = WHOLE_RUN;
 
   constructor(check: CheckResult) {
-    const specific = TOPIC_BY_CHECKER[check.checker]?.(check);
-    this.#topics = [...(specific ? [specific] : []), citedTopic(check)].map((topic) => ({ topic, acts: [] }));
+    const specific = EXPLAINER_BY_CHECKER[check.checker]?.(check);
+    this.#explainers = [...(specific ? [specific] : []), citedOperationsExplainer(check)].map((topic) => ({
+      topic,
+      acts: [],
+    }));
   }
 
   push(op: Op): void {
@@ -54,12 +57,12 @@ export class CheckExplainer {
     if (op.type === 'invoke') return void this.#openOperations.set(op.process, op);
     const invocation = this.#openOperations.get(op.process);
     this.#openOperations.delete(op.process);
-    if (invocation !== undefined) this.#offerOperation(invocation, op);
+    if (invocation !== undefined) this.#dispatchOperation(invocation, op);
   }
 
   finish(): ViolationText {
-    for (const invocation of this.#openOperations.values()) this.#offerOperation(invocation, undefined);
-    const account = this.#topics.reduce<CheckExplanation | undefined>(
+    for (const invocation of this.#openOperations.values()) this.#dispatchOperation(invocation, undefined);
+    const account = this.#explainers.reduce<CheckExplanation | undefined>(
       (found, { topic, acts }) => found ?? topic.explain(acts.sort((a, b) => a.op - b.op)),
       undefined,
     )!;
@@ -67,9 +70,9 @@ export class CheckExplainer {
     return { pattern: account.pattern, sentences: [...account.sentences, ...this.#faultSentences(account)] };
   }
 
-  #offerOperation(invocation: Op, completion: Op | undefined): void {
+  #dispatchOperation(invocation: Op, completion: Op | undefined): void {
     const act = observedOperationOf({ invocation, completion });
-    for (const { topic, acts } of this.#topics) {
+    for (const { topic, acts } of this.#explainers) {
       const kept = topic.retain(act, completion?.index);
       if (kept !== undefined) acts.push(kept);
     }

@@ -5,13 +5,13 @@ import { CONSENSUS_RULES } from '../../../checkers/invariants/status/consensus.t
 import type { CheckResult } from '../../../checkers/types.ts';
 import { listAt } from '../../../history/json.ts';
 import { elideMiddle } from '../../words/text.ts';
-import { capitalize, type Topic } from './topic.ts';
+import { capitalize, type ViolationExplainer } from './topic.ts';
 
-const MAX_FIELDS_TEXT = 300;
-const NOT_CONSENSUS =
+const MAX_FIELDS_TEXT_LENGTH = 300;
+const REPLICA_GROUPS_HINT =
   'If these fields are not those of one consensus group, set `system.replicaGroups` or `system.invariants`.';
 
-export function invariantsTopic({ details }: CheckResult): Topic {
+export function invariantsExplainer({ details }: CheckResult): ViolationExplainer {
   return {
     retain: () => undefined,
     explain() {
@@ -29,7 +29,7 @@ export function invariantsTopic({ details }: CheckResult): Topic {
           ...observations.map(observationSentence),
           ...(isRestarted ? [`${one.node} was restarted in between.`] : []),
           `${capitalize(`so ${first.what}`)}.`,
-          ...(Object.hasOwn(CONSENSUS_RULES, first.name) ? [NOT_CONSENSUS] : []),
+          ...(Object.hasOwn(CONSENSUS_RULES, first.name) ? [REPLICA_GROUPS_HINT] : []),
         ],
         cited: [],
         span: { from: one.index, completed: other.index, nodes: first.nodes },
@@ -42,6 +42,6 @@ function observationSentence({ node, time, index, isPrinted, fields }: CitedObse
   const shown = Object.entries(fields).map(
     ([name, value]) => `${name} ${typeof value === 'string' ? value : JSON.stringify(value)}`,
   );
-  const text = elideMiddle(shown.join(', '), MAX_FIELDS_TEXT);
+  const text = elideMiddle(shown.join(', '), MAX_FIELDS_TEXT_LENGTH);
   return `At ${(time / 1e9).toFixed(3)} s, ${node} ${isPrinted ? 'printed' : 'reported'} ${text} (op ${index}).`;
 }

@@ -6,7 +6,7 @@ import type { CheckResult } from '../../../checkers/types.ts';
 import type { ObservedOperation } from '../operation.ts';
 import { completedAt, describeOperation } from '../phrases.ts';
 import { displayValue } from '../value.ts';
-import { capitalize, type Topic } from './topic.ts';
+import { capitalize, type ViolationExplainer } from './topic.ts';
 
 const MAX_NODES = 3;
 
@@ -52,7 +52,7 @@ export function describeResponse(read: ObservedOperation): string {
   return `${describeOperation(read)}${how && `, answered${how}`}`;
 }
 
-export function lostAppends({ details }: CheckResult): Topic {
+export function lostAppends({ details }: CheckResult): ViolationExplainer {
   const { first, count } = (details as DurabilityDetails).lost;
   const wanted = new Set(first.flatMap(({ op, read }) => [op, read]));
   return {

@@ -7,7 +7,7 @@ import type { Json } from '../../../history/op.ts';
 import { isBefore, mayTakeEffect, type ObservedOperation } from '../operation.ts';
 import { describeOperation } from '../phrases.ts';
 import { isSameValue, displayValue } from '../value.ts';
-import { outcomeSentence, type Topic } from './topic.ts';
+import { outcomeSentence, type ViolationExplainer } from './topic.ts';
 
 const MAX_CITED_OPS = 6;
 const READ_FUNCTIONS = ['read', 'get'];
@@ -18,7 +18,7 @@ const valueWrittenBy = ({ f, value }: ObservedOperation): Json =>
 const keySuffix = ({ key }: ObservedOperation): string =>
   key === undefined ? '' : ` to key ${displayValue(key)}`;
 
-export function sequentialTopic({ details }: CheckResult): Topic {
+export function sequentialExplainer({ details }: CheckResult): ViolationExplainer {
   const { conflict, model } = details as SequentialDetails;
   const wanted = new Set(conflict?.map(({ invoke }) => invoke));
   return {
@@ -67,7 +67,7 @@ function describeWriteOfRead(
   return more.length === 0 ? [`Only ${describeOperation(write)} wrote ${value}.`] : [];
 }
 
-export function drawsTopic({ details }: CheckResult): Topic {
+export function drawsCheckExplainer({ details }: CheckResult): ViolationExplainer {
   const proof = (details as LinearizableDetails | null)?.keys?.[0]?.counterexample;
   const wanted = new Set(proof?.operations.map(({ invoke }) => invoke));
   return {

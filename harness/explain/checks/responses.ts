@@ -6,16 +6,16 @@ import type { CheckResult } from '../../../checkers/types.ts';
 import { isBefore, type ObservedOperation } from '../operation.ts';
 import { differsOnlyInType, describeType, displayValue } from '../value.ts';
 import { describeResponse } from './loss.ts';
-import { capitalize, outcomeSentence, firstInvalidObject, type Topic } from './topic.ts';
+import { capitalize, outcomeSentence, firstInvalidObject, type ViolationExplainer } from './topic.ts';
 
 /**
- * Returns a `Topic` that passes the successful operations with the completion indices `ends` to `explain`, in order.
+ * Returns a `ViolationExplainer` that passes the successful operations with the completion indices `ends` to `explain`, in order.
  */
-function topicForOperations(
+function explainerForOperations(
   pattern: string,
   ends: readonly number[],
   explain: (acts: readonly ObservedOperation[]) => readonly string[],
-): Topic {
+): ViolationExplainer {
   return {
     retain: (act) => (ends.includes(act.end) ? act : undefined),
     explain(acts) {
@@ -25,17 +25,17 @@ function topicForOperations(
   };
 }
 
-export function ticksTopic(check: CheckResult): Topic {
+export function ticksCheckExplainer(check: CheckResult): ViolationExplainer {
   const { before, told, after, then } = firstInvalidObject<TicksDetails>(check).details.backwards.first[0]!;
-  return topicForOperations('time went back', [before, after], (acts) => [
+  return explainerForOperations('time went back', [before, after], (acts) => [
     ...acts.map(outcomeSentence),
     `Op ${acts[1]!.op} was invoked after op ${acts[0]!.op} had completed, but returned a time that is earlier by ${told - then}.`,
   ]);
 }
 
-export function uniqueIdsTopic(check: CheckResult): Topic {
+export function uniqueIdsExplainer(check: CheckResult): ViolationExplainer {
   const { id, times, to } = firstInvalidObject<UniqueIdsDetails>(check).details.duplicated.first[0]!;
-  return topicForOperations('duplicate id', [to[0]!.index, to[1]!.index], (acts) => {
+  return explainerForOperations('duplicate id', [to[0]!.index, to[1]!.index], (acts) => {
     const [first, second] = acts as [ObservedOperation, ObservedOperation];
     return [
       ...acts.map(outcomeSentence),
@@ -47,9 +47,9 @@ export function uniqueIdsTopic(check: CheckResult): Topic {
   });
 }
 
-export function echoTopic(check: CheckResult): Topic {
+export function echoExplainer(check: CheckResult): ViolationExplainer {
   const { index, said, answered: got } = firstInvalidObject<EchoDetails>(check).details.wrong.first[0]!;
-  return topicForOperations('wrong echo', [index], ([act]) => [
+  return explainerForOperations('wrong echo', [index], ([act]) => [
     `${capitalize(describeResponse(act!))}, returned ${displayValue(got)} instead of its argument.`,
     ...(differsOnlyInType(said, got)
       ? [`The argument was ${describeType(said)}, and the result is ${describeType(got)}.`]

@@ -14,7 +14,7 @@ export interface CheckExplanation extends ViolationText {
   readonly span?: { readonly from: number; readonly completed: number; readonly nodes: readonly string[] };
 }
 
-export interface Topic {
+export interface ViolationExplainer {
   /** Called as each operation ends. Returns the operation to retain, if any. `completion` is an op index. */
   retain(act: ObservedOperation, completion: number | undefined): ObservedOperation | undefined;
   /** Builds the explanation from `acts`, the retained operations in invocation order. */

@@ -15,13 +15,13 @@ import { PayloadMatcher } from '../../messages/payload-matcher.ts';
 import { isService, findMessageLog, readMessages, type RecordedMessage } from '../../messages/recorded.ts';
 
 /** The number of lost elements to explain. */
-const MAX_EXPLAINED = 3;
+const MAX_EXPLAINED_ELEMENTS = 3;
 
 const STOP_PHRASES = { crash: 'was killed', 'power-loss': 'lost power', shutdown: 'was shut down' };
 
 type SendAttempts = readonly RecordedMessage[];
 
-export class LostExplainer {
+export class LostElementExplainer {
   readonly #details: ConvergenceDetails;
   readonly #faults = new FaultLog();
   readonly #faultDescriptions = new Map<Fault, string>();
@@ -36,10 +36,10 @@ export class LostExplainer {
   }
 
   /** Returns undefined if nothing was lost. */
-  static forChecks(checks: readonly CheckResult[]): LostExplainer | undefined {
+  static forChecks(checks: readonly CheckResult[]): LostElementExplainer | undefined {
     const found = checks.find(({ checker, verdict }) => checker === 'everywhere' && verdict === 'invalid');
     const details = found?.details as ConvergenceDetails | null | undefined;
-    return details && details.lost.count > 0 ? new LostExplainer(details) : undefined;
+    return details && details.lost.count > 0 ? new LostElementExplainer(details) : undefined;
   }
 
   push(op: Op): void {
@@ -59,7 +59,7 @@ export class LostExplainer {
   /** `history` is the path of the history; the messages are in the same folder. */
   async finish(history: string): Promise<ViolationText> {
     const { lost } = this.#details;
-    const explained = lost.first.slice(0, MAX_EXPLAINED);
+    const explained = lost.first.slice(0, MAX_EXPLAINED_ELEMENTS);
     const file = findMessageLog(history);
     const carrying = file === undefined ? undefined : await this.#messagesContaining(explained, file);
     const more = lost.count - explained.length;
@@ -141,10 +141,10 @@ export class LostExplainer {
     const often = tries.length > senders.length ? ` ${tries.length} times` : '';
     const when =
       tries.length === 1 ? ` at ${seconds(last.sent)}` : `${often}, last at ${seconds(last.sent)},`;
-    return `${senders.join(' and ')} sent it${when} ${this.#describeFate(node, last)}, and did not send it again`;
+    return `${senders.join(' and ')} sent it${when} ${this.#describeDelivery(node, last)}, and did not send it again`;
   }
 
-  #describeFate(node: string, { at, fate }: RecordedMessage): string {
+  #describeDelivery(node: string, { at, fate }: RecordedMessage): string {
     if (fate === 'lost') return 'and the network lost it';
     if (fate === 'down') return `while ${node} was down`;
     const about = this.#activeFaults('partition', at).map((fault) => this.#faultDescriptions.get(fault));

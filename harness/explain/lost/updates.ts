@@ -10,7 +10,7 @@ import { seconds, type ViolationText } from '../phrases.ts';
 import { displayValue } from '../value.ts';
 
 /** Maximum number of lost updates to describe. */
-const MAX_DESCRIBED = 3;
+const MAX_DESCRIBED_UPDATES = 3;
 
 interface ServiceAccess {
   readonly node: string;
@@ -33,11 +33,11 @@ export class LostUpdates {
     const file = findMessageLog(history);
     const lost = file === undefined ? [] : findLostUpdates(await readServiceAccesses(file));
     if (lost.length === 0) return undefined;
-    const more = lost.length - MAX_DESCRIBED;
+    const more = lost.length - MAX_DESCRIBED_UPDATES;
     return {
       pattern: 'lost update',
       sentences: [
-        ...lost.slice(0, MAX_DESCRIBED),
+        ...lost.slice(0, MAX_DESCRIBED_UPDATES),
         ...(more > 0 ? [`${more} more ${more === 1 ? 'was' : 'were'} lost in the same way.`] : []),
       ],
     };

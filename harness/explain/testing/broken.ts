@@ -1,6 +1,6 @@
 /** Generates small histories for each model by simulating a correct object and altering some results. */
 import { ILLEGAL, models } from 'porcupine-ts';
-import { MISMATCH, type Op } from '../../../history/op.ts';
+import { CAS_MISMATCH_ERROR, type Op } from '../../../history/op.ts';
 import { createRandom } from '../../../nemesis/random.ts';
 import { modelDomains, type DomainAnswer, type DomainStep } from './model-domains.ts';
 
@@ -63,7 +63,7 @@ export function randomOps(name: string, seed: number): readonly Op[] {
       if (answer.value !== undefined) record(process, { type: 'ok', ...asked, value: answer.value });
       else if (answer.ok !== false) record(process, { type: 'ok', ...asked });
       else if (f === 'dequeue' || f === 'pop') record(process, { type: 'ok', f, value: null });
-      else record(process, { type: 'fail', ...asked, ...(f === 'cas' && { error: MISMATCH }) });
+      else record(process, { type: 'fail', ...asked, ...(f === 'cas' && { error: CAS_MISMATCH_ERROR }) });
     }
   }
   return ops;

@@ -12,9 +12,9 @@ import {
   type RunDimensions,
 } from '../../faults/drawing.ts';
 import { nemesisEntry } from '../../plan/index.ts';
-import { drawCatchUp, drawFaults, drawParameters, isRestart } from '../draw-faults.ts';
+import { drawCatchUpFaults, drawFaults, drawParameters, isRestart } from '../draw-faults.ts';
 import { faultEndTime } from './calm.ts';
-import { drawAtFileOperations, drawAtMoment } from './moment-faults.ts';
+import { drawFileOperationFaults, drawTriggeredFault } from './moment-faults.ts';
 
 /** The mean time between the starts of faults in ms. A seed without one has a few faults at random times. */
 const FAULT_INTERVALS_MS = [undefined, 3000, 2000, 1500, 1000, 1000, 700] as const;
@@ -27,12 +27,12 @@ const FAMILY_PERCENTAGES: { readonly [family in FaultName]?: number } = {
   disk: 20,
   clock: 12,
 };
-const OTHER_SHARE = 40;
+const DEFAULT_FAMILY_PERCENT = 40;
 const RESTART_SHARE = 60;
 /** The percentage of periodic crashes and power losses that wait for a file operation. */
-const AT_FILE_OPERATIONS_SHARE = 60;
+const FILE_TRIGGER_PERCENT = 60;
 /** Families that have no effect on the one node of a cluster, other than on its clients. */
-const BETWEEN_NODES: readonly FaultName[] = ['partition', 'delay', 'packet'];
+const INTER_NODE_FAULTS: readonly FaultName[] = ['partition', 'delay', 'packet'];
 /** Targets that leave no majority, so that nothing happens during the fault. */
 const MAJORITY_TARGETS: readonly unknown[] = ['majority', 'all', 'followers', 'random'];
 
@@ -48,7 +48,9 @@ export function drawDenseFaults(
   const families = drawFamilies(space, scene, random('families'));
   // While a node is cut off for long, frequent faults would keep the others from making progress.
   const pace =
-    drawCatchUp(seed, lanes, space, scene).length > 0 ? undefined : pick(FAULT_INTERVALS_MS, random('pace'));
+    drawCatchUpFaults(seed, lanes, space, scene).length > 0
+      ? undefined
+      : pick(FAULT_INTERVALS_MS, random('pace'));
   // Most seeds also begin calmly, since a system may need longer than the calm period at the end to recover.
   const start = chance(20, random('start')) ? 0 : scene.time / 12;
   const periodic =
@@ -66,12 +68,14 @@ export function drawDenseFaults(
   const actions = drawAction(space, scene, random('action'));
   return [
     ...periodic,
-    ...(pace === undefined ? [] : drawAbsence(families, scene, random('absence'))),
+    ...(pace === undefined ? [] : drawLongNodeOutage(families, scene, random('absence'))),
     ...drawSlowLinks(space, scene, random('links')),
     ...actions,
     ...[50, 15].flatMap((percent, nth) => {
       const source = random('moment', nth);
-      return chance(percent, source) ? drawAtMoment(families, actions.length > 0, space, scene, source) : [];
+      return chance(percent, source)
+        ? drawTriggeredFault(families, actions.length > 0, space, scene, source)
+        : [];
     }),
   ];
 }
@@ -82,12 +86,12 @@ function drawFamilies(
   { nodes }: RunDimensions,
   random: Random,
 ): readonly FaultName[] {
-  const local = families.filter((family) => !BETWEEN_NODES.includes(family));
+  const local = families.filter((family) => !INTER_NODE_FAULTS.includes(family));
   const able = nodes === 1 && local.length > 0 ? local : families;
   const restarts = able.filter(isRestart);
   const drawn = [
     ...able.filter(
-      (family) => !isRestart(family) && chance(FAMILY_PERCENTAGES[family] ?? OTHER_SHARE, random),
+      (family) => !isRestart(family) && chance(FAMILY_PERCENTAGES[family] ?? DEFAULT_FAMILY_PERCENT, random),
     ),
     ...(restarts.length > 0 && (nodes === 1 || chance(RESTART_SHARE, random))
       ? [pick(restarts, random), pick(restarts, random)]
@@ -106,12 +110,12 @@ function drawPeriodic(
 ): NemesisEntry {
   const window = faultEndTime(scene.time) - start;
   const every = Math.min(window, mean * logUniform(0.7, 1.5, random));
-  if (canInterruptFileOperations(fault, space) && chance(AT_FILE_OPERATIONS_SHARE, random))
-    return drawAtFileOperations(fault, every, space, scene, random);
+  if (canInterruptFileOperations(fault, space) && chance(FILE_TRIGGER_PERCENT, random))
+    return drawFileOperationFaults(fault, every, space, scene, random);
   // Short faults break connections and lose messages. Long ones outlast election timeouts.
   const longest = every * pick([0.1, 0.65, 0.65, 0.65], random);
   const draw = (): DrawnFields =>
-    drawParameters(fault, { space, dimensions: scene, triggered: false, always: false, random });
+    drawParameters(fault, { space, dimensions: scene, isTriggered: false, always: false, random });
   let parameters = draw();
   for (let tries = 0; tries < 2 && MAJORITY_TARGETS.includes(parameters['target']); tries++)
     parameters = draw();
@@ -135,7 +139,7 @@ function canInterruptFileOperations(fault: FaultName, { families }: FaultSpace):
 }
 
 /** Sometimes takes one node away for long, so that it needs a snapshot while the other faults continue. */
-function drawAbsence(
+function drawLongNodeOutage(
   families: readonly FaultName[],
   { nodes, time }: RunDimensions,
   random: Random,

@@ -31,7 +31,7 @@ interface FaultTrigger {
 }
 
 /** Returns a fault that interrupts the node that reaches a moment, or none if no family or moment fits. */
-export function drawAtMoment(
+export function drawTriggeredFault(
   families: readonly FaultName[],
   hasAction: boolean,
   space: FaultSpace,
@@ -80,7 +80,7 @@ export function drawAtMoment(
  * Returns a restart that recurs at a node's file operations, at most once in `every` ms. A node is idle at nearly all
  * times, so a restart at a random time rarely interrupts a change of its files.
  */
-export function drawAtFileOperations(
+export function drawFileOperationFaults(
   fault: FaultName,
   every: number,
   space: FaultSpace,
@@ -107,7 +107,7 @@ function drawTriggeredParameters(
 ): DrawnFields {
   if (fault !== 'partition')
     return {
-      ...drawParameters(fault, { space, dimensions: scene, triggered: true, always: false, random }),
+      ...drawParameters(fault, { space, dimensions: scene, isTriggered: true, always: false, random }),
       target: 'trigger',
     };
   const direction = pick(['both', 'both', 'in', 'out'], random);

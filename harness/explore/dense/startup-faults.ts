@@ -40,7 +40,7 @@ function drawInterruption(space: FaultSpace, scene: RunDimensions, random: Rando
   return [
     nemesisEntry({
       fault,
-      ...drawParameters(fault, { space, dimensions: scene, triggered: false, always: false, random }),
+      ...drawParameters(fault, { space, dimensions: scene, isTriggered: false, always: false, random }),
       after: formatRoundedDuration(logUniform(fault === 'pause' ? 10 : 0, 500, random)),
       for: formatRoundedDuration(length),
       every: formatRoundedDuration(length * logUniform(1.1, 2, random)),

@@ -5,7 +5,7 @@ import type { Candidate } from '../strategy.ts';
 import type { Feature } from './feedback.ts';
 
 /** A feature is rare if only one seed has reached it, or at most this share of the seeds. */
-const RARE_SHARE = 0.2;
+const RARE_FEATURE_FRACTION = 0.2;
 const MAX_KEPT_FEATURES = 32;
 /** One unusual run reaches hundreds of new blocks, which must not displace all other parents. */
 const MAX_FEATURES_PER_KIND = 3;
@@ -87,7 +87,7 @@ export class Corpus {
   }
 
   #isRare(key: string): boolean {
-    return this.#seedsOf(key) <= Math.max(1, RARE_SHARE * this.#seeds);
+    return this.#seedsOf(key) <= Math.max(1, RARE_FEATURE_FRACTION * this.#seeds);
   }
 }
 

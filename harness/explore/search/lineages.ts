@@ -5,7 +5,7 @@
 import type { Candidate } from '../strategy.ts';
 
 /** The limit for a fresh seed and its descendants: this many seeds, plus this share of all seeds so far. */
-const ALLOWANCE = { seeds: 3, share: 1 / 8 } as const;
+const LINEAGE_SIZE_LIMIT = { seeds: 3, share: 1 / 8 } as const;
 
 export class Lineages {
   /** The seeds of one lineage share their counter. */
@@ -22,5 +22,5 @@ export class Lineages {
   /** Returns whether `parent` may have another child. Simulations have no limit, because their seeds are cheap. */
   readonly hasRoom = (parent: Candidate): boolean =>
     !parent.space.isProgram ||
-    (this.#sizes.get(parent)?.seeds ?? 0) < ALLOWANCE.seeds + ALLOWANCE.share * this.#seeds;
+    (this.#sizes.get(parent)?.seeds ?? 0) < LINEAGE_SIZE_LIMIT.seeds + LINEAGE_SIZE_LIMIT.share * this.#seeds;
 }

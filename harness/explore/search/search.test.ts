@@ -14,7 +14,7 @@ import type { Space } from '../space.ts';
 import { freshCandidate } from '../strategy.ts';
 import { buildSwarmSpace, type SwarmOptions } from '../swarm.ts';
 import { Corpus } from './corpus.ts';
-import { AtFileOperation } from './mutators/at-file-operation.ts';
+import { FileOperationMutator } from './mutators/at-file-operation.ts';
 import type { Mutator, Request } from './mutators/mutator.ts';
 import { Search } from './search.ts';
 
@@ -131,7 +131,7 @@ describe('at-file-operation', () => {
   });
 
   test('explore aims at a file-operation sequence by mutating an earlier plan if the latest has used up its share of seeds', () => {
-    const [mutator, space] = [new AtFileOperation(), spaceWith()];
+    const [mutator, space] = [new FileOperationMutator(), spaceWith()];
     const [earlier, latest] = [freshCandidate(space, 1), freshCandidate(space, 2)];
     for (const candidate of [earlier, latest])
       mutator.learn(outcomeWith(SNAPSHOT), { candidate, isRepeatable: true, start: 0 });

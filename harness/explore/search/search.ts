@@ -19,7 +19,7 @@ import { estimateCpuCost, featuresOf } from './feedback.ts';
 import { Lineages } from './lineages.ts';
 import { mutatorsFor } from './mutators/index.ts';
 import type { Mutator, Proposal, Request } from './mutators/mutator.ts';
-import { Shares } from './shares.ts';
+import { MutatorWeights } from './shares.ts';
 import { StepLimits } from './step-limits.ts';
 import { WasteTracker } from './waste.ts';
 
@@ -46,10 +46,10 @@ export class Search implements Strategy {
   readonly #space: Space;
   readonly #knownSignatures: KnownSignatures;
   readonly #mutators: readonly Mutator[];
-  readonly #shares: Shares;
+  readonly #mutatorWeights: MutatorWeights;
   readonly #corpus = new Corpus();
   readonly #lineages = new Lineages();
-  readonly #waste = new WasteTracker();
+  readonly #wasteTracker = new WasteTracker();
   readonly #stepLimits = new StepLimits();
   readonly #proposals = new WeakMap<Candidate, MutatorProposal>();
   readonly #signatures = new Set<string>();
@@ -60,7 +60,7 @@ export class Search implements Strategy {
     this.#space = space;
     this.#knownSignatures = known;
     this.#mutators = mutators;
-    this.#shares = new Shares(mutators);
+    this.#mutatorWeights = new MutatorWeights(mutators);
   }
 
   get results(): readonly MutatorResult[] {
@@ -72,8 +72,8 @@ export class Search implements Strategy {
     const { hasRoom } = this.#lineages;
     const request = { space: this.#space, corpus: this.#corpus, hasRoom, seed, source: seed, random };
     const first = this.#firstProposal(request);
-    const isSteered = this.#waste.isCommon && !chance(UNSTEERED_PERCENT, random);
-    const chosen = isSteered ? this.#steerFromWaste(first, request) : first;
+    const isSteered = this.#wasteTracker.isWasteCommon && !chance(UNSTEERED_PERCENT, random);
+    const chosen = isSteered ? this.#avoidWastefulProposal(first, request) : first;
     chosen.onChosen?.();
     const candidate = this.#stepLimits.apply(chosen.candidate);
     this.#lineages.add(candidate, chosen.parent);
@@ -86,7 +86,10 @@ export class Search implements Strategy {
     const { status, failures } = triage(outcome, this.#knownSignatures, candidate.space.documented);
     const unseen = failures.map(signatureOf).filter((signature) => !this.#signatures.has(signature));
     for (const signature of unseen) this.#signatures.add(signature);
-    this.#waste.add(candidate, (status !== 'valid' && unseen.length === 0) || outcome.omitted !== undefined);
+    this.#wasteTracker.add(
+      candidate,
+      (status !== 'valid' && unseen.length === 0) || outcome.omitted !== undefined,
+    );
     this.#stepLimits.add(candidate, outcome);
 
     const features = featuresOf(outcome);
@@ -95,7 +98,7 @@ export class Search implements Strategy {
     const isFirst = this.#corpus.seeds === 1;
     const gain = isFirst ? 0 : Math.log2(1 + novelty) + FINDING_GAIN * unseen.length;
     const cost = estimateCpuCost(outcome);
-    if (!isFirst) this.#shares.add(mutator, gain, cost);
+    if (!isFirst) this.#mutatorWeights.add(mutator, gain, cost);
     this.#addResult(mutator, gain, cost);
     onOutcome?.(outcome);
 
@@ -113,7 +116,7 @@ export class Search implements Strategy {
   /** Asks the mutators until one has a proposal. The mutator `fresh` always has one. */
   #firstProposal(request: Request): MutatorProposal {
     const urgent = this.#mutators.filter((mutator) => mutator.isUrgent?.(request) === true);
-    for (const mutator of [...urgent, ...this.#shares.inWeightedOrder(request.random)]) {
+    for (const mutator of [...urgent, ...this.#mutatorWeights.inWeightedOrder(request.random)]) {
       const proposal = mutator.propose(request);
       if (proposal !== undefined) return { ...proposal, mutator };
     }
@@ -121,7 +124,7 @@ export class Search implements Strategy {
   }
 
   /** All alternatives come from the same mutator, or one that always adds a restart would lose its share of the seeds. */
-  #steerFromWaste(first: MutatorProposal, request: Request): MutatorProposal {
+  #avoidWastefulProposal(first: MutatorProposal, request: Request): MutatorProposal {
     const { mutator } = first;
     const proposals = [first];
     for (let nth = 1; nth < PROPOSALS_PER_SEED; nth++) {
@@ -130,7 +133,7 @@ export class Search implements Strategy {
     }
     return pickWeighted(
       proposals,
-      ({ candidate }) => (1 + this.#waste.oddsOf(candidate)) ** -2,
+      ({ candidate }) => (1 + this.#wasteTracker.wasteOddsOf(candidate)) ** -2,
       request.random,
     );
   }

@@ -8,7 +8,7 @@ const DECAY_PER_SEED = 0.985;
 /** Each mutator starts as if this many of its seeds had done as well as the average. */
 const PRIOR_SEEDS = 3;
 /** A weight changes by at most this factor, because a bug can hide behind features that are no longer new. */
-const MAX_FACTOR = 3;
+const MAX_WEIGHT_FACTOR = 3;
 
 interface MutatorYield {
   seeds: number;
@@ -16,15 +16,15 @@ interface MutatorYield {
   cost: number;
 }
 
-export class Shares {
-  readonly #recent: ReadonlyMap<Mutator, MutatorYield>;
+export class MutatorWeights {
+  readonly #recentYields: ReadonlyMap<Mutator, MutatorYield>;
 
   constructor(mutators: readonly Mutator[]) {
-    this.#recent = new Map(mutators.map((mutator) => [mutator, { seeds: 0, gain: 0, cost: 0 }]));
+    this.#recentYields = new Map(mutators.map((mutator) => [mutator, { seeds: 0, gain: 0, cost: 0 }]));
   }
 
   add(mutator: Mutator, gain: number, cost: number): void {
-    for (const [other, recent] of this.#recent) {
+    for (const [other, recent] of this.#recentYields) {
       const own = Number(other === mutator);
       recent.seeds = recent.seeds * DECAY_PER_SEED + own;
       recent.gain = recent.gain * DECAY_PER_SEED + own * gain;
@@ -34,7 +34,7 @@ export class Shares {
 
   /** Yields all mutators in a random order, in which those with more weight tend to come first. */
   *inWeightedOrder(random: Random): Generator<Mutator> {
-    let left = [...this.#recent.keys()];
+    let left = [...this.#recentYields.keys()];
     while (left.length > 0) {
       const next = pickWeighted(left, (mutator) => this.weightOf(mutator), random);
       yield next;
@@ -44,12 +44,12 @@ export class Shares {
 
   weightOf(mutator: Mutator): number {
     const total = (field: keyof MutatorYield): number =>
-      [...this.#recent.values()].reduce((sum, recent) => sum + recent[field], 0);
+      [...this.#recentYields.values()].reduce((sum, recent) => sum + recent[field], 0);
     const [seeds, gain, cost] = [total('seeds'), total('gain'), total('cost')];
     if (!(gain > 0 && cost > 0)) return mutator.weight;
-    const own = this.#recent.get(mutator)!;
+    const own = this.#recentYields.get(mutator)!;
     const prior = PRIOR_SEEDS / seeds;
     const factor = (own.gain / gain + prior) / (own.cost / cost + prior);
-    return mutator.weight * Math.min(MAX_FACTOR, Math.max(1 / MAX_FACTOR, factor));
+    return mutator.weight * Math.min(MAX_WEIGHT_FACTOR, Math.max(1 / MAX_WEIGHT_FACTOR, factor));
   }
 }

@@ -5,7 +5,7 @@ import type { JudgedSeed } from '../outcome.ts';
 import type { Candidate } from '../strategy.ts';
 
 /** A seed may take this many times the usual number of steps. Bursts and frequent restarts need up to three times. */
-const ALLOWED_FACTOR = 4;
+const STEP_LIMIT_MULTIPLIER = 4;
 /** A run below this many steps costs a few seconds, so ending it early would save little. */
 const MIN_LIMIT = 100_000;
 /** The limit of a seed without similar earlier ones. If it is too low for the program, the next limit is higher. */
@@ -31,7 +31,7 @@ export class StepLimits {
     const rates = this.#rates.get(keyOf(candidate));
     if (rates === undefined) return { ...candidate, plan: { ...plan, maxSteps: FIRST_LIMIT } };
     const median = rates.toSorted((a, b) => a - b)[(rates.length - 1) >> 1]!;
-    const maxSteps = Math.max(MIN_LIMIT, roundToThreeDigits(ALLOWED_FACTOR * median * plan.time));
+    const maxSteps = Math.max(MIN_LIMIT, roundToThreeDigits(STEP_LIMIT_MULTIPLIER * median * plan.time));
     return { ...candidate, plan: { ...plan, maxSteps } };
   }
 }

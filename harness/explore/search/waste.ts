@@ -9,7 +9,7 @@ import type { Candidate } from '../strategy.ts';
 /** Each seed makes all earlier ones count this much less. */
 const DECAY_PER_SEED = 0.99;
 /** The share of wasted seeds from which the search avoids them. */
-const TOLERATED_WASTE = 0.08;
+const MAX_WASTED_SEED_FRACTION = 0.08;
 /** A property counts as neutral until about this many seeds say otherwise. */
 const PRIOR_SEEDS = 2;
 
@@ -22,8 +22,8 @@ export class WasteTracker {
   readonly #totalCounts: Counts = { seeds: 0, wasted: 0 };
   readonly #countsByTrait = new Map<string, Counts>();
 
-  get isCommon(): boolean {
-    return this.#totalCounts.wasted > TOLERATED_WASTE * this.#totalCounts.seeds;
+  get isWasteCommon(): boolean {
+    return this.#totalCounts.wasted > MAX_WASTED_SEED_FRACTION * this.#totalCounts.seeds;
   }
 
   add(candidate: Candidate, isWasted: boolean): void {
@@ -39,7 +39,7 @@ export class WasteTracker {
   }
 
   /** Returns the odds that the candidate's seed is wasted. */
-  oddsOf(candidate: Candidate): number {
+  wasteOddsOf(candidate: Candidate): number {
     const properties = candidateTraits(candidate);
     const all = this.#totalCounts;
     const share = (all.wasted + 0.5) / (all.seeds + 1);

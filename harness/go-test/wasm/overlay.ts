@@ -4,7 +4,7 @@ import { extname, join } from 'node:path';
 import { templateFolder } from '../../templates.ts';
 import { GoTestError, type Toolchain } from '../toolchain.ts';
 
-const NEWEST_TESTED = 'go1.26.3';
+const NEWEST_TESTED_GO_VERSION = 'go1.26.3';
 
 /** A file below `GOROOT/src`, a pattern that must occur in it, and the replacement. */
 export type SourcePatch = readonly [file: string, pattern: RegExp, replacement: string];
@@ -35,7 +35,7 @@ export function writeOverlay(
     if (text === '' || !pattern.test(text)) {
       throw new GoTestError(
         `${version} is not supported, because its ${file} has changed. ` +
-          `Set GOTOOLCHAIN=${NEWEST_TESTED} to make go download and use a supported version.`,
+          `Set GOTOOLCHAIN=${NEWEST_TESTED_GO_VERSION} to make go download and use a supported version.`,
       );
     }
     texts.set(path, text.replace(pattern, replacement));

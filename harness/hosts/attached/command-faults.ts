@@ -9,9 +9,9 @@ import { withTimeout } from '../../../systems/programs/wire/within.ts';
 import { GuardedFault, type GuardedFaultOptions } from './guarded-fault.ts';
 
 /** Timeouts in ms. Starting and ending a fault must each stay below the nemesis's own limit of 30 s. */
-const BEGIN_TIMEOUT = 3000;
-const COMMAND_TIMEOUT = 10_000;
-const END_TIMEOUT = 15_000;
+const BEGIN_TIMEOUT_MS = 3000;
+const COMMAND_TIMEOUT_MS = 10_000;
+const END_TIMEOUT_MS = 15_000;
 const POLL_INTERVAL_MS = 100;
 
 export interface FaultInjection extends GuardedFaultOptions {
@@ -60,7 +60,7 @@ export class CommandFaults {
   async begin(injection: FaultInjection): Promise<void> {
     const { name, isInEffect, symptom, start } = injection;
     if (this.isActive(name)) return;
-    if (!(await waitUntilObserved(false, isInEffect, BEGIN_TIMEOUT)))
+    if (!(await waitUntilObserved(false, isInEffect, BEGIN_TIMEOUT_MS)))
       throw new Error(`${name} was not started, because its effect was already observed: ${symptom}`);
     const guard = new GuardedFault(injection);
     const active: ActiveFault = { injection, guard };
@@ -72,7 +72,7 @@ export class CommandFaults {
     };
     try {
       await withCommandTimeout(start, guard.started);
-      if (!(await waitUntilObserved(true, check, BEGIN_TIMEOUT)))
+      if (!(await waitUntilObserved(true, check, BEGIN_TIMEOUT_MS)))
         throw new Error(
           `\`${start.join(' ')}\` succeeded, but the effect of ${name} did not appear: ${symptom}`,
         );
@@ -91,9 +91,9 @@ export class CommandFaults {
     if (active === undefined) return;
     const { injection, guard } = active;
     await withCommandTimeout(injection.stop, guard.stop());
-    if (!(await waitUntilObserved(false, injection.isInEffect, END_TIMEOUT)))
+    if (!(await waitUntilObserved(false, injection.isInEffect, END_TIMEOUT_MS)))
       throw new Error(
-        `${name} was not over ${END_TIMEOUT / 1000} s after \`${injection.stop.join(' ')}\`: ${injection.symptom}`,
+        `${name} was not over ${END_TIMEOUT_MS / 1000} s after \`${injection.stop.join(' ')}\`: ${injection.symptom}`,
       );
     this.#activeFaults.delete(name);
   }
@@ -111,11 +111,11 @@ export class CommandFaults {
 async function withCommandTimeout(command: readonly string[], work: Promise<void>): Promise<void> {
   if (
     (await withTimeout(
-      COMMAND_TIMEOUT,
+      COMMAND_TIMEOUT_MS,
       work.then(() => true),
     )) === undefined
   )
-    throw new Error(`\`${command.join(' ')}\` did not exit within ${COMMAND_TIMEOUT / 1000} s`);
+    throw new Error(`\`${command.join(' ')}\` did not exit within ${COMMAND_TIMEOUT_MS / 1000} s`);
 }
 
 async function waitUntilObserved(

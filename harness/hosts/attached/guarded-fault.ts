@@ -9,7 +9,7 @@ import { join } from 'node:path';
 import { shellWord } from '../../words/shell-words.ts';
 
 /** How much of a failed command's output is shown, in bytes. */
-const OUTPUT_TAIL = 4096;
+const OUTPUT_TAIL_BYTES = 4096;
 
 export interface GuardedFaultOptions {
   readonly start: readonly string[];
@@ -68,8 +68,14 @@ function anonymousFile(): number {
 }
 
 function lastLineOf(file: number): string {
-  const tail = Buffer.alloc(OUTPUT_TAIL);
-  const length = readSync(file, tail, 0, OUTPUT_TAIL, Math.max(0, fstatSync(file).size - OUTPUT_TAIL));
+  const tail = Buffer.alloc(OUTPUT_TAIL_BYTES);
+  const length = readSync(
+    file,
+    tail,
+    0,
+    OUTPUT_TAIL_BYTES,
+    Math.max(0, fstatSync(file).size - OUTPUT_TAIL_BYTES),
+  );
   const line = tail.toString('utf8', 0, length).trim().split('\n').at(-1);
   return line ? `: ${line}` : '';
 }

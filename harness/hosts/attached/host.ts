@@ -42,7 +42,7 @@ class AttachedHost implements Host {
   readonly #options: AttachOptions;
   /** The prefix of this run's keys. Its characters are valid in a key, an SQL identifier and a URL's path segment. */
   readonly #prefix = `faultline_${randomBytes(5).toString('hex')}_`;
-  readonly #reach: ProgramEnv['reach'];
+  readonly #resolveAddress: ProgramEnv['reach'];
   readonly #redact: (text: string) => string;
   readonly #faults: CommandFaults;
   /** The IP addresses of each node's host. */
@@ -58,7 +58,7 @@ class AttachedHost implements Host {
     this.groups = options.topology.groups;
     this.#options = options;
     const access = createAddressResolver(options.settings);
-    this.#reach = (node, port) => access(node, options.portOf?.(node, port) ?? port);
+    this.#resolveAddress = (node, port) => access(node, options.portOf?.(node, port) ?? port);
     this.#redact = createRedactor(options.settings);
     this.#faults = new CommandFaults(options.position ?? (() => ({ index: 0, time: 0 })));
   }
@@ -68,7 +68,7 @@ class AttachedHost implements Host {
     try {
       await Promise.all(this.nodes.map((node) => this.#waitUntilAnswering(node)));
       for (const node of this.nodes) {
-        const found = await lookup(this.#reach(node, 0).host, { all: true }).catch(() => []);
+        const found = await lookup(this.#resolveAddress(node, 0).host, { all: true }).catch(() => []);
         this.#addresses.set(
           node,
           found.map(({ address }) => address),
@@ -78,7 +78,7 @@ class AttachedHost implements Host {
       onAttached?.(this.#prefix);
       await system.program.prepare?.(
         { ...this.#programEnv(0), nodes: topology.clientNodes },
-        this.#runOn,
+        this.#runNodeCommand,
         options,
       );
     } catch (error) {
@@ -136,7 +136,7 @@ class AttachedHost implements Host {
   async status(node: NodeId, timeout = 500): Promise<HostStatus | undefined> {
     const incarnation = this.#incarnations.get(node) ?? 0;
     const { roles } = this.#options.system;
-    const asked = this.#options.system.program.status?.(this.#programEnv(0), node, this.#runOn);
+    const asked = this.#options.system.program.status?.(this.#programEnv(0), node, this.#runNodeCommand);
     const status =
       asked &&
       (await withTimeout(
@@ -162,9 +162,11 @@ class AttachedHost implements Host {
     const action = this.#options.system.program.actions?.[name];
     if (action === undefined) throw new Error(`this system has no action ${JSON.stringify(name)}`);
     this.#mayRestart(node);
-    const answer = await action.run(this.#programEnv(0), node, this.#runOn).catch((error: unknown) => {
-      throw new Error(this.#redact(errorText(error)));
-    });
+    const answer = await action
+      .run(this.#programEnv(0), node, this.#runNodeCommand)
+      .catch((error: unknown) => {
+        throw new Error(this.#redact(errorText(error)));
+      });
     this.#mayRestart(node);
     return mapTexts(answer, this.#redact);
   }
@@ -195,12 +197,14 @@ class AttachedHost implements Host {
   }
 
   /** Returns why the node does not answer, or undefined if it does. */
-  async #problemOf(node: NodeId, timeout: number): Promise<string | undefined> {
+  async #whyNotAnswering(node: NodeId, timeout: number): Promise<string | undefined> {
     const { status, ready } = this.#options.system.program;
     const ask = async (): Promise<string> => {
-      if (status && (await status(this.#programEnv(0), node, this.#runOn)) === undefined)
+      if (status && (await status(this.#programEnv(0), node, this.#runNodeCommand)) === undefined)
         return 'it reports no status';
-      return (await ready?.(this.#programEnv(0), [node], this.#runOn)) === false ? 'it is not ready' : '';
+      return (await ready?.(this.#programEnv(0), [node], this.#runNodeCommand)) === false
+        ? 'it is not ready'
+        : '';
     };
     const problem =
       (await withTimeout(timeout, ask().catch(errorText))) ?? `no response within ${timeout} ms`;
@@ -211,7 +215,7 @@ class AttachedHost implements Host {
     const { system, settings, signal } = this.#options;
     const deadline = performance.now() + (system.program.within ?? READY_TIMEOUT);
     for (;;) {
-      const problem = await this.#problemOf(node, READY_TIMEOUT);
+      const problem = await this.#whyNotAnswering(node, READY_TIMEOUT);
       if (problem === undefined) return;
       if (performance.now() > deadline)
         throw new Error(`cannot use ${node} at ${settings.at?.[node]}: ${problem}`);
@@ -228,7 +232,7 @@ class AttachedHost implements Host {
     const { faults, folder } = this.#options.settings;
     const commands = faults?.[fault];
     if (commands === undefined) throw new Error(`the plan has no \`system.faults.${fault}\``);
-    const hostOf = (end: string): string => (end === CLIENTS ? end : this.#reach(end, 0).host);
+    const hostOf = (end: string): string => (end === CLIENTS ? end : this.#resolveAddress(end, 0).host);
     const values: Record<string, string> =
       'node' in ends
         ? { node: ends.node, host: hostOf(ends.node), folder }
@@ -248,11 +252,11 @@ class AttachedHost implements Host {
       symptom: seen ? `\`${seen.join(' ')}\` exits with 0` : `${values['node']} does not answer`,
       isInEffect: seen
         ? () =>
-            this.#runOn('', { argv: seen }).then(
+            this.#runNodeCommand('', { argv: seen }).then(
               () => true,
               () => false,
             )
-        : async () => (await this.#problemOf(values['node']!, SILENCE_TIMEOUT_MS)) !== undefined,
+        : async () => (await this.#whyNotAnswering(values['node']!, SILENCE_TIMEOUT_MS)) !== undefined,
     });
   }
 
@@ -263,13 +267,13 @@ class AttachedHost implements Host {
   }
 
   /** Commands run on this machine, in the plan's folder. */
-  readonly #runOn: RunOn = (_node, { argv, env = {} }) =>
+  readonly #runNodeCommand: RunOn = (_node, { argv, env = {} }) =>
     runCommand(argv, { cwd: this.#options.settings.folder, env, timeout: COMMAND_TIMEOUT, isTethered: true });
 
   #programEnv(seed: number): ProgramEnv {
     const draw = uniformRandom(seed);
     const { nodes, options, settings } = this.#options;
-    const addressOf = (node: NodeId): string => this.#reach(node, 0).host;
+    const addressOf = (node: NodeId): string => this.#resolveAddress(node, 0).host;
     return {
       nodes,
       prefix: this.#prefix,
@@ -279,7 +283,7 @@ class AttachedHost implements Host {
       request: () => {
         throw new Error('a program has no such requests: connect to `reach(node, port)`');
       },
-      reach: this.#reach,
+      reach: this.#resolveAddress,
       resolved: (node) => this.#addresses.get(node) ?? [],
       describe: (id) => ({
         id,

@@ -7,7 +7,7 @@ const REDACTED_TEXT = '***';
 /** Where a long error message was shortened. */
 const ELLIPSIS = /( ?… ?)/;
 /** A shorter piece of a secret is more likely to be other text. */
-const MIN_PIECE = 3;
+const MIN_SECRET_FRAGMENT_LENGTH = 3;
 
 /** Returns a function that replaces the secrets in a text, and the pieces of them that shortening has left. */
 export function createRedactor(settings: Login): (text: string) => string {
@@ -21,8 +21,8 @@ export function createRedactor(settings: Login): (text: string) => string {
       const head = index === 0 ? 0 : longestMatchLength(forms, (form) => overlapLength(form, part));
       const tail =
         index === parts.length - 1 ? 0 : longestMatchLength(forms, (form) => overlapLength(part, form));
-      const rest = tail < MIN_PIECE ? part : part.slice(0, -tail) + REDACTED_TEXT;
-      return head < MIN_PIECE ? rest : REDACTED_TEXT + rest.slice(head);
+      const rest = tail < MIN_SECRET_FRAGMENT_LENGTH ? part : part.slice(0, -tail) + REDACTED_TEXT;
+      return head < MIN_SECRET_FRAGMENT_LENGTH ? rest : REDACTED_TEXT + rest.slice(head);
     });
     return withoutPieces.join('');
   };
@@ -42,7 +42,7 @@ export function createStreamRedactor(settings: Login): (chunk: string) => string
 
 /** Returns the texts to hide in nodes' logs. Omits very short ones, which occur in any output. */
 export function secretsInLogs(settings: Login): readonly string[] {
-  return secretEncodings(settings).filter((form) => form.length > MIN_PIECE);
+  return secretEncodings(settings).filter((form) => form.length > MIN_SECRET_FRAGMENT_LENGTH);
 }
 
 /** Returns the secrets in every form in which they are sent or printed, longest first. */

@@ -48,7 +48,7 @@ export interface ContainersOptions {
 
 export class Containers {
   /** The writable folders that several nodes share. Disk faults do not reach them. */
-  shared: readonly string[] = [];
+  sharedFolders: readonly string[] = [];
   readonly #options: ContainersOptions;
   readonly #containers = new Map<string, NodeContainer>();
 
@@ -78,7 +78,7 @@ export class Containers {
     const users = [...nodes, ...jobUsers];
     const results = [dirname(runFolder), dirname(dirname(runFolder))];
     const storage = await createStorage(users, { shared: support.folder, results, onCopy });
-    this.shared = storage.shared;
+    this.sharedFolders = storage.shared;
     for (const user of users) {
       const container = new NodeContainer({
         ...user,

@@ -9,12 +9,12 @@ import { mountOptions, type ContainerPaths } from './outer-mounts.ts';
 import { parseTrialOutput, TRIAL_SCRIPT, type SandboxSupport } from '../sandbox/support.ts';
 
 /** Replaces the image on which the sandbox's own image is based. */
-const BASE_VARIABLE = 'FAULTLINE_SANDBOX_BASE';
+const BASE_IMAGE_ENV_VAR = 'FAULTLINE_SANDBOX_BASE';
 const CACHE_VOLUME = 'faultline-images';
 const CACHE_MOUNT = '/faultline/images';
 /** A volume for the nodes' data, because a folder that is shared with macOS has no owners. */
 export const DATA_MOUNT = '/faultline/data';
-const TRIAL_TIMEOUT = 60_000;
+const TRIAL_TIMEOUT_MS = 60_000;
 
 /** A tar archive without files. */
 const EMPTY_ARCHIVE = new Uint8Array(1024);
@@ -35,7 +35,8 @@ const PRIVILEGE_FLAGS = [
 ];
 
 function dockerfileText(): string {
-  const base = process.env[BASE_VARIABLE] || `node:${Number.parseInt(process.versions.node)}-bookworm-slim`;
+  const base =
+    process.env[BASE_IMAGE_ENV_VAR] || `node:${Number.parseInt(process.versions.node)}-bookworm-slim`;
   return `FROM ${base}
 USER root
 RUN for tool in ip nft perl; do command -v $tool || missing=1; done; [ -z "$missing" ] || \\
@@ -127,7 +128,7 @@ export async function tryContainer(container: OuterContainer): Promise<SandboxSu
   try {
     await ensureImage(container);
     const output = await runEngine('starting a container', argv, {
-      signal: AbortSignal.timeout(TRIAL_TIMEOUT),
+      signal: AbortSignal.timeout(TRIAL_TIMEOUT_MS),
     });
     return parseTrialOutput(output, "the engine's kernel lacks veth devices or nftables");
   } catch (error) {

@@ -11,39 +11,41 @@ import { tryContainer, type OuterContainer } from './outer-container.ts';
 import { sandboxAvailability } from '../sandbox/support.ts';
 
 /** Overrides the choice: `container` or `namespaces`. */
-const PLACE_VARIABLE = 'FAULTLINE_SANDBOX';
+const SANDBOX_RUNTIME_ENV_VAR = 'FAULTLINE_SANDBOX';
 
-export type SandboxPlace =
+export type SandboxRuntime =
   | { readonly kind: 'namespaces' }
   | { readonly kind: 'container'; readonly container: OuterContainer; readonly reason: string }
   | { readonly kind: 'none'; readonly why: string };
 
 /** Places that have worked, so that the runs of an exploration do not repeat the trial. */
-const workingPlaces = new Map<string, SandboxPlace>();
+const verifiedRuntimes = new Map<string, SandboxRuntime>();
 
-export async function sandboxPlace({ hasImages }: MachineNeeds): Promise<SandboxPlace> {
-  const choice = process.env[PLACE_VARIABLE] ?? '';
+export async function resolveSandboxRuntime({ hasImages }: MachineNeeds): Promise<SandboxRuntime> {
+  const choice = process.env[SANDBOX_RUNTIME_ENV_VAR] ?? '';
   const key = JSON.stringify([choice, hasImages]);
-  const place = workingPlaces.get(key) ?? (await choosePlace(choice, hasImages));
-  if (place.kind !== 'none') workingPlaces.set(key, place);
+  const place = verifiedRuntimes.get(key) ?? (await chooseSandboxRuntime(choice, hasImages));
+  if (place.kind !== 'none') verifiedRuntimes.set(key, place);
   return place;
 }
 
-export async function placeAvailability(needs: MachineNeeds): Promise<Availability> {
-  const place = await sandboxPlace(needs);
+export async function sandboxRuntimeAvailability(needs: MachineNeeds): Promise<Availability> {
+  const place = await resolveSandboxRuntime(needs);
   return place.kind === 'none' ? { available: false, why: place.why } : { available: true };
 }
 
-async function choosePlace(choice: string, hasImages: boolean): Promise<SandboxPlace> {
+async function chooseSandboxRuntime(choice: string, hasImages: boolean): Promise<SandboxRuntime> {
   if (!['', 'container', 'namespaces'].includes(choice))
-    return { kind: 'none', why: `${PLACE_VARIABLE} must be \`container\` or \`namespaces\`` };
+    return { kind: 'none', why: `${SANDBOX_RUNTIME_ENV_VAR} must be \`container\` or \`namespaces\`` };
   const reason =
-    choice === 'container' ? `${PLACE_VARIABLE} is \`container\`` : await whyNoDirectSandbox(hasImages);
+    choice === 'container'
+      ? `${SANDBOX_RUNTIME_ENV_VAR} is \`container\``
+      : await whyNoDirectSandbox(hasImages);
   if (reason === undefined) return { kind: 'namespaces' };
   const canShareFiles = process.platform === 'linux' && hasSandboxTools();
   if (choice === 'namespaces' || !(hasImages || canShareFiles)) return { kind: 'none', why: reason };
   const engine = await findEngine();
-  const refusal = (why: string): SandboxPlace => ({
+  const refusal = (why: string): SandboxRuntime => ({
     kind: 'none',
     why:
       hasImages || choice === 'container'

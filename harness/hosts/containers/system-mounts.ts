@@ -13,7 +13,7 @@ const DEVICE_LINKS = {
   ptmx: 'pts/ptmx',
 };
 /** Files through which root could change the machine without any capability. */
-const READ_ONLY = ['sys', 'sysrq-trigger', 'irq', 'bus', 'fs'];
+const READ_ONLY_PROC_PATHS = ['sys', 'sysrq-trigger', 'irq', 'bus', 'fs'];
 
 export async function mount(...args: readonly string[]): Promise<void> {
   await runCommand(['mount', '--no-mtab', ...args]);
@@ -31,6 +31,6 @@ export async function createSystemMounts(folder: string): Promise<void> {
   }
   await mount('-t', 'devpts', '-o', 'newinstance,ptmxmode=666', 'devpts', join(dev, 'pts'));
   await mount('-t', 'proc', 'proc', proc);
-  for (const path of READ_ONLY.map((name) => join(proc, name)).filter(existsSync))
+  for (const path of READ_ONLY_PROC_PATHS.map((name) => join(proc, name)).filter(existsSync))
     await mount('--bind', '-o', 'ro', path, path);
 }

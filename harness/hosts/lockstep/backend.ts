@@ -2,7 +2,7 @@
 import { CLIENTS, type CutMode, type Link, type LinkCounters, type Shape } from '../../../nemesis/host.ts';
 import type { NodeId } from '../../../systems/contract.ts';
 import type { ContainerSupport } from '../containers/containers.ts';
-import { addressOf, BLACKHOLE_ADDRESS, WATCH_ADDRESS } from '../sandbox/addresses.ts';
+import { addressOf, BLACKHOLE_ADDRESS, STATUS_SOURCE_ADDRESS } from '../sandbox/addresses.ts';
 import { NodeNamespaces, type NodeNamespacesOptions } from '../netns/node-namespaces.ts';
 import type { Backend, NodeBoot, NodeDisk, NodeSandbox } from '../program/backend.ts';
 import type { DiskOptions } from '../program/disk/disk.ts';
@@ -13,9 +13,9 @@ import { TCP_TUNING } from './tuning.ts';
 
 export class LockstepBackend extends NodeNamespaces implements Backend {
   readonly startsAtOnce = true;
-  readonly #moments = new MomentWatches();
+  readonly #momentWatches = new MomentWatches();
   readonly functions: Backend['functions'] = {
-    watch: (node, moment, isUrgent) => this.#moments.watch(node, moment, isUrgent),
+    watch: (node, moment, isUrgent) => this.#momentWatches.watch(node, moment, isUrgent),
     problemWith: (name, nodes) => request('problemWithFunction', name, nodes) ?? undefined,
   };
 
@@ -29,7 +29,7 @@ export class LockstepBackend extends NodeNamespaces implements Backend {
     const endpoints = [...this.nodes, CLIENTS].map((end) => [addressOf(end, this), end] as const);
     request('setNetwork', {
       endpoints: Object.fromEntries(endpoints),
-      harness: WATCH_ADDRESS,
+      harness: STATUS_SOURCE_ADDRESS,
       blackhole: BLACKHOLE_ADDRESS,
     });
   }
@@ -79,7 +79,7 @@ export class LockstepBackend extends NodeNamespaces implements Backend {
       failWaitingSyncs: async () => request('failWaitingSyncs', node),
       powerOn: async () => request('powerOn', node),
       flip: async (where) => request('flip', node, where) ?? undefined,
-      watch: (moment, isUrgent) => this.#moments.watch(node, moment, isUrgent),
+      watch: (moment, isUrgent) => this.#momentWatches.watch(node, moment, isUrgent),
       releaseHolds: async () => request('release', node, null),
       trace: async () => request('fileTrace', node),
       stop: async () => request('failWaitingSyncs', node),

@@ -6,7 +6,7 @@ import { tracedEnvironment } from './environment.ts';
 import { Lease } from './pool.ts';
 import {
   OUTPUT_FILE,
-  SPIN_LIMIT,
+  DEFAULT_SPIN_LIMIT_SECONDS,
   type FolderAlias,
   type TracerOptions,
   type TracerSummary,
@@ -32,7 +32,15 @@ export interface CommandOptions extends Omit<
 /** Resolves with undefined if the command was killed or the tracer failed, in which case the output says why. */
 export async function runInLockstep(
   argv: readonly string[],
-  { folder, spinLimit = SPIN_LIMIT, cwd = process.cwd(), env, alias, signal, ...rest }: CommandOptions,
+  {
+    folder,
+    spinLimit = DEFAULT_SPIN_LIMIT_SECONDS,
+    cwd = process.cwd(),
+    env,
+    alias,
+    signal,
+    ...rest
+  }: CommandOptions,
 ): Promise<TracerSummary | undefined> {
   env ??= tracedEnvironment(sandboxEnvironment(), { isCommand: true }).env;
   const lease = await Lease.take({ cwd, env, alias, use: 'commands' });

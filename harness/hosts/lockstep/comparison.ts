@@ -1,7 +1,7 @@
 /** Compares two runs of the tracer that should be the same. */
 import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { fillerFor } from './environment.ts';
+import { placeholderName } from './environment.ts';
 import { STEPS_FILE, SUMMARY_FILE, type TracerSummary } from './protocol.ts';
 import { firstDifferentStep, type StepDifference } from './step-log.ts';
 
@@ -27,7 +27,7 @@ export function compareRuns(recordedFolder: string, folder: string): Comparison 
       ? undefined
       : firstDifferentStep({ file: before, groups: recorded.groups }, { file: after, groups: now.groups });
   const names = Object.keys({ ...recorded.environment, ...now.environment });
-  const fillers = new Set(Object.keys(recorded.environment).map(fillerFor));
+  const fillers = new Set(Object.keys(recorded.environment).map(placeholderName));
   const variables = names.filter(
     (name) => !fillers.has(name) && recorded.environment[name] !== now.environment[name],
   );

@@ -31,7 +31,7 @@ export interface Position extends Stretch {
 }
 
 /** After the last step, while the remaining processes still exist. */
-export const END: Position = { step: Number.MAX_SAFE_INTEGER, index: 0, moves: [] };
+export const END_POSITION: Position = { step: Number.MAX_SAFE_INTEGER, index: 0, moves: [] };
 
 export interface Traps {
   readonly breakpoints: readonly number[];
@@ -53,7 +53,7 @@ export interface Target {
 export type Moment = { readonly step: number } | { readonly time: number };
 
 /** Each order lets the run continue, and is answered by a `DebugReport`. */
-export type DebugOrder =
+export type DebugCommand =
   | { readonly kind: 'seek'; readonly moment: Moment }
   | {
       readonly kind: 'go to';
@@ -63,11 +63,11 @@ export type DebugOrder =
       /** Single-steps the last move of the replay, to count its instructions. */
       readonly counts?: boolean;
     }
-  | ResumeOrder
+  | ResumeCommand
   /** Lets the run end without further stops. */
   | { readonly kind: 'finish' };
 
-export interface ResumeOrder {
+export interface ResumeCommand {
   readonly kind: 'resume';
   readonly traps: Traps;
   /** The thread that stops after one instruction. */
@@ -157,7 +157,7 @@ export interface DebugQueries {
 /** The first message is the target. Closing the socket ends the run. */
 export type DebugRequest =
   | { readonly target: Target }
-  | { readonly order: DebugOrder }
+  | { readonly order: DebugCommand }
   | { readonly query: keyof DebugQueries; readonly args: readonly unknown[] }
   /** Stops a `resume` at the next stretch. It has no answer of its own. */
   | { readonly interrupt: true };

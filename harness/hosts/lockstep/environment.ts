@@ -31,13 +31,13 @@ const OPENSSL_CAPABILITIES = '~0x4000000000000000:~0x40000';
 const PREFERENCE_VARIABLE = /^(LANGUAGE|LC_\w+|TERM|PAGER|VISUAL|MAIL|HOSTNAME)$/;
 const FIXED_VARIABLES = { LANG: 'C.UTF-8', SHELL: '/bin/sh' } as const;
 /** A run that writes a cache differs from the next one, which finds it. */
-const NO_CACHES = { PYTHONDONTWRITEBYTECODE: '1' } as const;
+const CACHE_DISABLING_VARIABLES = { PYTHONDONTWRITEBYTECODE: '1' } as const;
 /** Variables that a replay gets even if the recording lacked them. The tracer gives `HOME` a fixed value. */
-const OF_MACHINE = /^(HOME|LD_LIBRARY_PATH|FAULTLINE_\w+)$/;
+const MACHINE_SPECIFIC_VARIABLES = /^(HOME|LD_LIBRARY_PATH|FAULTLINE_\w+)$/;
 /** Variables without which programs may not start. They are always inherited, and never replaced. */
 const REQUIRED_VARIABLES = /^(PATH|HOME|LD_LIBRARY_PATH)$/;
 /** `PATH` is padded to a multiple of `unit`, with at least `reserve` bytes for a longer one in a replay. */
-const PATH_LENGTH = { unit: 2048, reserve: 1024 } as const;
+const PATH_PADDING = { unit: 2048, reserve: 1024 } as const;
 
 /** Returns the environment of any traced command. */
 export function stableEnvironment(env: NodeJS.ProcessEnv): Record<string, string> {
@@ -51,7 +51,9 @@ export function stableEnvironment(env: NodeJS.ProcessEnv): Record<string, string
 export function variablesMatching(env: Variables, patterns: readonly string[]): Variables {
   const named = new RegExp(`^(${patterns.map((pattern) => pattern.replaceAll('*', '.*')).join('|')})$`);
   const isKept = (name: string): boolean =>
-    [named, REQUIRED_VARIABLES, OF_MACHINE, RESTORED_VARIABLES].some((each) => each.test(name));
+    [named, REQUIRED_VARIABLES, MACHINE_SPECIFIC_VARIABLES, RESTORED_VARIABLES].some((each) =>
+      each.test(name),
+    );
   return Object.fromEntries(Object.entries(env).filter(([name]) => isKept(name)));
 }
 
@@ -65,7 +67,7 @@ export function tracedEnvironment(
   { recorded, usesOwnVariables = false, isCommand = false }: EnvironmentOptions = {},
 ): { env: Variables; record: EnvironmentRecord } {
   const given = isCommand ? inherited : { TZ: 'UTC', ...inherited, ...FIXED_VARIABLES };
-  const all = stableEnvironment({ ...NO_CACHES, ...given, ...recorded?.values });
+  const all = stableEnvironment({ ...CACHE_DISABLING_VARIABLES, ...given, ...recorded?.values });
   const available = Object.entries(all).filter(([name]) => isCommand || !PREFERENCE_VARIABLE.test(name));
   const lengths = recorded
     ? Object.entries(recorded.lengths)
@@ -77,9 +79,12 @@ export function tracedEnvironment(
       (usesOwnVariables || REQUIRED_VARIABLES.test(name) || Buffer.byteLength(own) === length)
     )
       return [name, own];
-    return [usesOwnVariables ? fillerFor(name) : name, placeholderValue(name, length)];
+    return [usesOwnVariables ? placeholderName(name) : name, placeholderValue(name, length)];
   });
-  const env = Object.fromEntries([...available.filter(([name]) => OF_MACHINE.test(name)), ...resized]);
+  const env = Object.fromEntries([
+    ...available.filter(([name]) => MACHINE_SPECIFIC_VARIABLES.test(name)),
+    ...resized,
+  ]);
   const kept = Object.entries(env).filter(([name]) => name !== 'HOME');
   const record = {
     lengths: Object.fromEntries(kept.map(([name, value]) => [name, Buffer.byteLength(value)])),
@@ -89,7 +94,7 @@ export function tracedEnvironment(
 }
 
 /** Returns a name of the same length that no program reads. It usually sorts like `name`, too. */
-export function fillerFor(name: string): string {
+export function placeholderName(name: string): string {
   return name.slice(0, -1) + (name.endsWith('z') ? 'y' : 'z');
 }
 
@@ -101,7 +106,7 @@ function placeholderValue(name: string, length: number): string {
 
 function paddedLengthOf(name: string, value: string): number {
   const length = Buffer.byteLength(value);
-  const { unit, reserve } = PATH_LENGTH;
+  const { unit, reserve } = PATH_PADDING;
   return name === 'PATH' ? Math.ceil((length + reserve) / unit) * unit : length;
 }
 

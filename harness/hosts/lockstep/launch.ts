@@ -4,7 +4,7 @@ import { PassThrough } from 'node:stream';
 import type { SandboxEnd, SandboxProcess, SandboxRun } from '../definition.ts';
 import { unmatchedText } from './holds/hold-text.ts';
 import { Lease } from './pool.ts';
-import { SPIN_LIMIT, type TracerOptions } from './protocol.ts';
+import { DEFAULT_SPIN_LIMIT_SECONDS, type TracerOptions } from './protocol.ts';
 import { HEAP_FLAGS } from './tracer-process.ts';
 
 /**
@@ -13,7 +13,7 @@ import { HEAP_FLAGS } from './tracer-process.ts';
  */
 const DRIVER_FLAGS = ['--no-incremental-marking', '--single-threaded', ...HEAP_FLAGS];
 /** The optimizing compiler costs more than it saves in a driver that serves only one run. */
-const ONE_RUN_FLAGS = ['--no-opt'];
+const SINGLE_RUN_DRIVER_FLAGS = ['--no-opt'];
 
 export async function startDriver(
   [node = process.execPath, ...args]: readonly string[],
@@ -22,7 +22,7 @@ export async function startDriver(
 ): Promise<SandboxProcess> {
   const { folder, visiblePaths, seeds, branches, cpus, holds, coverage, alias, isReusable } = run;
   const options: TracerOptions = {
-    argv: [node, ...DRIVER_FLAGS, ...(isReusable ? [] : ONE_RUN_FLAGS), ...args],
+    argv: [node, ...DRIVER_FLAGS, ...(isReusable ? [] : SINGLE_RUN_DRIVER_FLAGS), ...args],
     isDriver: true,
     seed: seeds.network,
     branches,
@@ -31,7 +31,7 @@ export async function startDriver(
     coverage,
     folder: resolve(folder),
     visiblePaths,
-    spinLimit: SPIN_LIMIT,
+    spinLimit: DEFAULT_SPIN_LIMIT_SECONDS,
     tools: run.tools,
   };
   const lease = await Lease.take({

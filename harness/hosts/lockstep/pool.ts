@@ -2,7 +2,7 @@
 import { TracerProcess, type TracerSetup } from './tracer-process.ts';
 
 /** A tracer is replaced after this many runs, which bounds the effect of a leak in it or in its driver. */
-const MAX_RUNS = 500;
+const MAX_RUNS_PER_TRACER = 500;
 
 const idleLeases = new Set<Lease>();
 let activeCampaigns = 0;
@@ -44,7 +44,8 @@ export class Lease {
 
   /** Call after the run. If the tracer is not kept, resolves when its sandbox has ended. */
   async release(): Promise<void> {
-    if (activeCampaigns > 0 && this.tracer.isReusable && ++this.#runs < MAX_RUNS) idleLeases.add(this);
+    if (activeCampaigns > 0 && this.tracer.isReusable && ++this.#runs < MAX_RUNS_PER_TRACER)
+      idleLeases.add(this);
     else await this.tracer.close();
   }
 }

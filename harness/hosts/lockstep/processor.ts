@@ -3,7 +3,7 @@ import { readFileSync } from 'node:fs';
 import { createServer, type Server } from 'node:net';
 
 /** How many runs may share a processor. When all processors have this many, the process id selects one. */
-const MAX_ROUNDS = 8;
+const MAX_RUNS_PER_PROCESSOR = 8;
 
 export interface ProcessorClaim {
   readonly cpu: number;
@@ -12,7 +12,7 @@ export interface ProcessorClaim {
 
 export async function claimProcessor(): Promise<ProcessorClaim> {
   const allowed = allowedProcessors();
-  for (let round = 0; round < MAX_ROUNDS; round++) {
+  for (let round = 0; round < MAX_RUNS_PER_PROCESSOR; round++) {
     for (const cpu of allowed) {
       const server = await tryLockProcessor(`faultline-processor-${cpu}-${round}`);
       if (server !== undefined) return { cpu, release: () => void server.close() };

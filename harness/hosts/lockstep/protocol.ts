@@ -44,7 +44,7 @@ export const CALLS_FILE = 'lockstep.calls';
 export const OUTPUT_FILE = 'output.log';
 
 /** The default for how long a thread may run without a system call, in seconds of CPU time. */
-export const SPIN_LIMIT = 10;
+export const DEFAULT_SPIN_LIMIT_SECONDS = 10;
 
 /** The tracer's descriptors for the driver's IPC channel, and for requests and replies, each a line of JSON. */
 export const [CHANNEL_FD, REQUEST_FD] = [4, 5];
@@ -185,4 +185,4 @@ export interface TracerControl {
 }
 
 /** Part of the reason for an unsupported run in which a program failed because one of its calls was refused. */
-export const REFUSED_CALL = 'failed after the tracer refused the system call';
+export const REFUSED_CALL_MESSAGE = 'failed after the tracer refused the system call';

@@ -4,7 +4,7 @@ import { createRequire } from 'node:module';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { Availability, Diagnosis, MachineNeeds } from '../availability.ts';
-import { placeAvailability } from '../containers/place.ts';
+import { sandboxRuntimeAvailability } from '../containers/place.ts';
 import { sandboxAvailability } from '../sandbox/support.ts';
 import { OUTPUT_FILE, runInLockstep } from './command.ts';
 
@@ -15,7 +15,7 @@ interface SupportProblem {
 
 /** A test command that ends at once if virtual time works. */
 const TRIAL_COMMAND = ['sh', '-c', 'sleep 3600'];
-const TRIAL_LIMIT = 60_000;
+const TRIAL_TIMEOUT_MS = 60_000;
 
 /**
  * A quick check that does not start the tracer, because it is called for every plan with a program. Without `needs`, the
@@ -24,7 +24,7 @@ const TRIAL_LIMIT = 60_000;
 export async function lockstepAvailability(needs?: MachineNeeds): Promise<Availability> {
   const problem = missingRequirement();
   if (problem !== undefined) return { available: false, why: `${problem.why} (${problem.hint})` };
-  return needs === undefined ? sandboxAvailability() : placeAvailability(needs);
+  return needs === undefined ? sandboxAvailability() : sandboxRuntimeAvailability(needs);
 }
 
 export async function diagnose(): Promise<Diagnosis> {
@@ -53,7 +53,7 @@ async function tryTracer(): Promise<SupportProblem | undefined> {
     const summary = await runInLockstep(TRIAL_COMMAND, {
       seed: 1,
       folder,
-      signal: AbortSignal.timeout(TRIAL_LIMIT),
+      signal: AbortSignal.timeout(TRIAL_TIMEOUT_MS),
     });
     const end = summary?.end;
     if (end?.kind === 'exited' && end.code === 0) return undefined;

@@ -32,21 +32,21 @@ name_to_handle_at open_by_handle_at clock_adjtime syncfs sendmmsg setns getcpu p
 kcmp finit_module sched_setattr sched_getattr renameat2 seccomp getrandom memfd_create kexec_file_load bpf execveat
 userfaultfd membarrier mlock2 copy_file_range preadv2 pwritev2 pkey_mprotect pkey_alloc pkey_free statx
 io_pgetevents rseq`;
-/** Numbered from `HIGH_START`. */
+/** Numbered from `FIRST_HIGH_CALL_NUMBER`. */
 const HIGH_CALL_NAMES = `
 pidfd_send_signal io_uring_setup io_uring_enter io_uring_register open_tree move_mount fsopen fsconfig fsmount
 fspick pidfd_open clone3 close_range openat2 pidfd_getfd faccessat2 process_madvise epoll_pwait2 mount_setattr
 quotactl_fd landlock_create_ruleset landlock_add_rule landlock_restrict_self memfd_secret process_mrelease
 futex_waitv set_mempolicy_home_node cachestat fchmodat2 map_shadow_stack futex_wake futex_wait futex_requeue
 statmount listmount lsm_get_self_attr lsm_set_self_attr lsm_list_modules mseal`;
-const HIGH_START = 424;
+const FIRST_HIGH_CALL_NUMBER = 424;
 
-const numberNames = (list: string, start: number): [string, number][] =>
+const assignCallNumbers = (list: string, start: number): [string, number][] =>
   splitWords(list).map((name, index) => [name, start + index]);
 
 const CALL_NUMBERS = new Map([
-  ...numberNames(LOW_CALL_NAMES, 0),
-  ...numberNames(HIGH_CALL_NAMES, HIGH_START),
+  ...assignCallNumbers(LOW_CALL_NAMES, 0),
+  ...assignCallNumbers(HIGH_CALL_NAMES, FIRST_HIGH_CALL_NUMBER),
 ]);
 const NAMES_BY_NUMBER = new Map([...CALL_NUMBERS].map(([name, number]) => [number, name]));
 

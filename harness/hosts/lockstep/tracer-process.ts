@@ -6,7 +6,7 @@ import { setImmediate } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
 import { builtModule } from '../../built.ts';
 import { withDeferredCertificates } from '../sandbox/certificates.ts';
-import { sandboxCommand, LIFELINE_FD, SANDBOX_STDIO } from '../sandbox/enter.ts';
+import { sandboxCommand, PARENT_PIPE_FD, SANDBOX_STDIO } from '../sandbox/enter.ts';
 import { claimProcessor, type ProcessorClaim } from './processor.ts';
 import {
   REQUEST_FD,
@@ -115,6 +115,6 @@ export class TracerProcess {
 
   kill(): void {
     this.isReusable = false;
-    this.child.stdio[LIFELINE_FD]?.destroy();
+    this.child.stdio[PARENT_PIPE_FD]?.destroy();
   }
 }

@@ -24,7 +24,7 @@ export const netns: HostDefinition = {
   isVirtual: false,
   isDeterministic: false,
   available: async (needs = { hasImages: false }) =>
-    (await import('../containers/place.ts')).placeAvailability(needs),
+    (await import('../containers/place.ts')).sandboxRuntimeAvailability(needs),
   diagnose: async () => (await import('./diagnose.ts')).diagnose(),
   start: {
     kind: 'sandbox',

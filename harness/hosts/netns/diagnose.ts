@@ -1,5 +1,5 @@
 /** Tests the `netns` host: whether this machine can run an external program, and with which faults. */
-import { sandboxPlace } from '../containers/place.ts';
+import { resolveSandboxRuntime } from '../containers/place.ts';
 import { trySandbox, type SandboxSupport } from '../sandbox/support.ts';
 import type { Diagnosis } from '../availability.ts';
 
@@ -13,7 +13,7 @@ export async function diagnose(): Promise<Diagnosis> {
   if (!works) {
     if (process.platform !== 'linux')
       return { state: 'poor', found: 'runs only compose files and images here, in a container', hint };
-    if ((await sandboxPlace({ hasImages: false })).kind === 'container')
+    if ((await resolveSandboxRuntime({ hasImages: false })).kind === 'container')
       return {
         state: 'ok',
         found: `programs such as etcd run in a container, because namespaces fail: ${why}`,

@@ -7,7 +7,7 @@ import { FIREWALL_MARK, SHAPER_DEVICE } from './shaper.ts';
 const NFT_TABLE = 'ip faultline';
 /** Name of the nftables set that holds the cut links of each mode. */
 const NFT_SET_NAMES = { stall: 'stalled', reset: 'refused' } as const;
-type SetOf = (typeof NFT_SET_NAMES)[keyof typeof NFT_SET_NAMES];
+type NftSetName = (typeof NFT_SET_NAMES)[keyof typeof NFT_SET_NAMES];
 
 const ADDRESS_PAIR_TYPE = 'type ipv4_addr . ipv4_addr';
 /**
@@ -17,7 +17,7 @@ const ADDRESS_PAIR_TYPE = 'type ipv4_addr . ipv4_addr';
  * packet travels on the reverse link, and would otherwise be rejected too. A new connection is also refused if only its
  * replies would cross the cut.
  */
-const PASS_RESETS = `tcp flags & rst == rst ip saddr . ip daddr @${NFT_SET_NAMES.reset} accept
+const ACCEPT_RESET_RULES = `tcp flags & rst == rst ip saddr . ip daddr @${NFT_SET_NAMES.reset} accept
     tcp flags & rst == rst ip daddr . ip saddr @${NFT_SET_NAMES.reset} accept`;
 const NFT_RULES = `table ${NFT_TABLE} {
   set offered { ${ADDRESS_PAIR_TYPE}; size 65535; flags dynamic; counter; }
@@ -26,13 +26,13 @@ const NFT_RULES = `table ${NFT_TABLE} {
   set ${NFT_SET_NAMES.reset} { ${ADDRESS_PAIR_TYPE}; }
   chain link {
     ip daddr 127.0.0.0/8 return
-    ${PASS_RESETS}
+    ${ACCEPT_RESET_RULES}
     update @offered { ip saddr . ip daddr }
     meta mark ${FIREWALL_MARK} return
     goto passage
   }
   chain passage {
-    ${PASS_RESETS}
+    ${ACCEPT_RESET_RULES}
     ip saddr . ip daddr @${NFT_SET_NAMES.stall} drop
     tcp flags & (syn | ack) == syn ip daddr . ip saddr @${NFT_SET_NAMES.reset} reject with tcp reset
     ip saddr . ip daddr @${NFT_SET_NAMES.reset} meta l4proto tcp reject with tcp reset
@@ -60,7 +60,7 @@ interface NftListOutput {
 
 export class Network {
   readonly #nodes: AddressedNodes;
-  readonly #cuts = new Map<string, SetOf>();
+  readonly #cuts = new Map<string, NftSetName>();
 
   constructor(nodes: AddressedNodes) {
     this.#nodes = nodes;
@@ -119,7 +119,11 @@ export class Network {
     `${addressOf(from, this.#nodes)} . ${addressOf(to, this.#nodes)}`;
 }
 
-function setElementCommands(verb: 'add' | 'delete', set: SetOf, pairs: readonly string[]): readonly string[] {
+function setElementCommands(
+  verb: 'add' | 'delete',
+  set: NftSetName,
+  pairs: readonly string[],
+): readonly string[] {
   const once = [...new Set(pairs)];
   return once.length === 0 ? [] : [`${verb} element ${NFT_TABLE} ${set} { ${once.join(', ')} }`];
 }

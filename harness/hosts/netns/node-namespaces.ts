@@ -15,7 +15,7 @@ import {
   addressOf,
   checkAddresses,
   MAX_NODES,
-  WATCH_ADDRESS,
+  STATUS_SOURCE_ADDRESS,
   type AddressedNodes,
   type NodeIdentities,
 } from '../sandbox/addresses.ts';
@@ -108,7 +108,7 @@ export class NodeNamespaces {
 
   reach(node: NodeId, port: number, by: 'clients' | 'harness'): Address {
     const host = addressOf(node, this);
-    return by === 'clients' ? { host, port } : { host, port, localAddress: WATCH_ADDRESS };
+    return by === 'clients' ? { host, port } : { host, port, localAddress: STATUS_SOURCE_ADDRESS };
   }
 
   async down(): Promise<void> {

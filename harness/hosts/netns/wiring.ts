@@ -12,7 +12,7 @@ import {
   BLACKHOLE_ADDRESS,
   CLIENTS_ADDRESS,
   GATEWAY_ADDRESS,
-  WATCH_ADDRESS,
+  STATUS_SOURCE_ADDRESS,
   type AddressedNodes,
 } from '../sandbox/addresses.ts';
 import { setupScript, type TcpTuning } from './setup-script.ts';
@@ -45,7 +45,7 @@ export async function connectNamespaces(
   await Promise.all(cables.map(({ file }) => runSetup(['unshare', `--net=${file}`, 'true'])));
   const router = [
     `addr add ${CLIENTS_ADDRESS}/32 dev lo`,
-    `addr add ${WATCH_ADDRESS}/32 dev lo`,
+    `addr add ${STATUS_SOURCE_ADDRESS}/32 dev lo`,
     ...cables.flatMap(({ file, address, device, deviceIndex, near, far }) => [
       `link add ${device} index ${deviceIndex} address ${near} type veth peer name eth0 address ${far} netns ${file}`,
       `link set ${device} up`,

@@ -1,9 +1,9 @@
 /** Bounds a file that a node's process appends to directly. */
 import { closeSync, ftruncateSync, openSync, readSync, statSync, writeSync } from 'node:fs';
 
-export const MAX_OUTPUT = 64 * 1024 * 1024;
+export const MAX_OUTPUT_BYTES = 64 * 1024 * 1024;
 /** Bytes kept from the start of the output when truncating, because the start usually shows the configuration. */
-export const KEPT_OUTPUT = 16 * 1024 * 1024;
+export const KEPT_OUTPUT_BYTES = 16 * 1024 * 1024;
 const TRUNCATION_NOTICE =
   '\n[faultline: this file exceeded 64 MiB; the output between its first 16 MiB and here was removed]\n';
 
@@ -11,7 +11,7 @@ const TAIL_BYTES = 64 * 1024;
 
 /** Truncates `file` if it is too large. For output that no `OutputLog` follows. */
 export function limitOutput(file: string): void {
-  if (sizeOf(file) > MAX_OUTPUT) cutOutput(file);
+  if (sizeOf(file) > MAX_OUTPUT_BYTES) truncateOutput(file);
 }
 
 /** Returns the last lines of `file`. */
@@ -31,13 +31,13 @@ function sizeOf(file: string): number {
   return statSync(file, { throwIfNoEntry: false })?.size ?? 0;
 }
 
-/** Truncates `file` to `KEPT_OUTPUT` bytes. A process that opened it for appending continues at the new end. */
-export function cutOutput(file: string): void {
+/** Truncates `file` to `KEPT_OUTPUT_BYTES` bytes. A process that opened it for appending continues at the new end. */
+export function truncateOutput(file: string): void {
   const fd = openSync(file, 'r+');
   try {
     // The notice overwrites the end of the kept part, because appending it would race with the process.
-    writeSync(fd, TRUNCATION_NOTICE, KEPT_OUTPUT - TRUNCATION_NOTICE.length);
-    ftruncateSync(fd, KEPT_OUTPUT);
+    writeSync(fd, TRUNCATION_NOTICE, KEPT_OUTPUT_BYTES - TRUNCATION_NOTICE.length);
+    ftruncateSync(fd, KEPT_OUTPUT_BYTES);
   } finally {
     closeSync(fd);
   }

@@ -2,7 +2,7 @@ import { appendFileSync, mkdtempSync, readFileSync, rmSync, statSync, writeFileS
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
-import { KEPT_OUTPUT, MAX_OUTPUT } from './output-limit.ts';
+import { KEPT_OUTPUT_BYTES, MAX_OUTPUT_BYTES } from './output-limit.ts';
 import { OutputLog } from './output-log.ts';
 
 const FILLER_LINE = `${'x'.repeat(99)}\n`;
@@ -33,9 +33,9 @@ test('the output log reads a burst completely, and yields to other work meanwhil
 
 test('the output log drops the middle of excessive output, limits the file size, and records later output', async () => {
   const lines = new Set<string>();
-  const flood = FILLER_LINE.repeat(MAX_OUTPUT / FILLER_LINE.length + 1000);
+  const flood = FILLER_LINE.repeat(MAX_OUTPUT_BYTES / FILLER_LINE.length + 1000);
   const { file, log, follower } = followOutput(`first\n${flood}last\n`, (line) => lines.add(line));
-  await expect.poll(() => statSync(file).size).toBe(KEPT_OUTPUT);
+  await expect.poll(() => statSync(file).size).toBe(KEPT_OUTPUT_BYTES);
   appendFileSync(file, 'later\n');
   await expect.poll(() => [...lines]).toEqual(['first', FILLER_LINE.trim(), 'last', 'later']);
   follower.close();

@@ -10,7 +10,7 @@ import { stripVTControlCharacters } from 'node:util';
 import { count } from '../../words/text.ts';
 import { EndOfTurn } from './end-of-turn.ts';
 import { NodeLog } from './node-log.ts';
-import { cutOutput, KEPT_OUTPUT, MAX_OUTPUT } from './output-limit.ts';
+import { truncateOutput, KEPT_OUTPUT_BYTES, MAX_OUTPUT_BYTES } from './output-limit.ts';
 
 const CHUNK_BYTES = 32 * 1024;
 /** The pause between two chunks while behind, in ms. */
@@ -21,9 +21,9 @@ const MAX_BACKLOG = 8 * 1024 * 1024;
 const MAX_READ_BYTES = 1024 * 1024;
 /** The maximum length of a line in `node.log`. Longer lines are complete only in `output.log`. */
 const MAX_LINE_LENGTH = 2000;
-const LAST_LINES = 5;
+const TAIL_LINE_COUNT = 5;
 /** The number of recent lines to keep: enough to include a panic message that is followed by a dump of all threads. */
-const RECENT_LINES = 5000;
+const MAX_RECENT_LINES = 5000;
 
 interface OutputLogOptions {
   /** The offset at which this incarnation's output starts. */
@@ -66,17 +66,17 @@ export class OutputLog {
 
   /** The last few lines, joined. */
   get outputTail(): string {
-    return this.#recentLines.slice(-LAST_LINES).join('\n');
+    return this.#recentLines.slice(-TAIL_LINE_COUNT).join('\n');
   }
 
   /** The most recent lines, oldest first, for `describeFailure`. */
   get recentLines(): readonly string[] {
-    return this.#recentLines.slice(-RECENT_LINES);
+    return this.#recentLines.slice(-MAX_RECENT_LINES);
   }
 
   /** Reads the output that exists now, but not what the program adds meanwhile. */
   read(): void {
-    if (!this.#closed) this.#readLast(MAX_READ_BYTES);
+    if (!this.#closed) this.#readTail(MAX_READ_BYTES);
   }
 
   /** Call after the program has ended. */
@@ -107,13 +107,13 @@ export class OutputLog {
   }
 
   #limitFile(): void {
-    if (this.#offset <= MAX_OUTPUT) return;
-    this.#readLast(CHUNK_BYTES);
-    this.#offset = KEPT_OUTPUT;
-    cutOutput(this.#file);
+    if (this.#offset <= MAX_OUTPUT_BYTES) return;
+    this.#readTail(CHUNK_BYTES);
+    this.#offset = KEPT_OUTPUT_BYTES;
+    truncateOutput(this.#file);
   }
 
-  #readLast(bytes: number): void {
+  #readTail(bytes: number): void {
     const { size } = fstatSync(this.#fd);
     this.#skipTo(size - bytes);
     while (this.#offset < size && this.#readChunk() > 0);
@@ -144,7 +144,8 @@ export class OutputLog {
       const line = stripVTControlCharacters(raw).trimEnd().slice(0, MAX_LINE_LENGTH);
       if (line === '') continue;
       this.#log.write(line);
-      if (this.#recentLines.push(line) === 2 * RECENT_LINES) this.#recentLines.splice(0, RECENT_LINES);
+      if (this.#recentLines.push(line) === 2 * MAX_RECENT_LINES)
+        this.#recentLines.splice(0, MAX_RECENT_LINES);
       this.#onLine(line, isCut || raw.length >= MAX_LINE_LENGTH);
     }
   }

@@ -11,7 +11,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { ProcessTree } from './process-tree.ts';
 import { startTime, stateOf } from './process-table.ts';
 import { readFolder, readRegistration } from './registration.ts';
-import { RUN_MARK } from './run-mark.ts';
+import { RUN_MARKER_VARIABLE } from './run-mark.ts';
 
 /** Time to wait for killed processes, in ms. A process blocked on disk I/O cannot exit immediately. */
 const EXIT_TIMEOUT_MS = 10_000;
@@ -29,9 +29,9 @@ inputLines.on('close', async () => {
   const left = [...processGroups].flatMap(([group, started]) =>
     isSameProcess(group, started) ? [group] : [],
   );
-  const mark = process.env[RUN_MARK];
+  const mark = process.env[RUN_MARKER_VARIABLE];
   // List descendants before killing their parents, which would erase the parent links.
-  const tree = mark === undefined ? undefined : new ProcessTree(`${RUN_MARK}=${mark}`);
+  const tree = mark === undefined ? undefined : new ProcessTree(`${RUN_MARKER_VARIABLE}=${mark}`);
   const relatives = tree?.list(left) ?? [];
   for (const group of left) kill(-group);
   for (const pid of relatives) kill(pid);

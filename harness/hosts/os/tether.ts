@@ -8,7 +8,7 @@ const GUARD_SCRIPT = 'read -r _; kill -9 -"$0"';
  * Kills the group of `leader`, a child that was started with `detached`, when this process ends in any way. Returns a
  * function that removes the tie; call it as soon as the group has ended, because its ID may be reused.
  */
-export function tether(leader: number): () => void {
+export function killGroupOnParentExit(leader: number): () => void {
   const guard = spawn('sh', ['-c', GUARD_SCRIPT, String(leader)], {
     detached: true,
     stdio: ['pipe', 'ignore', 'ignore'],

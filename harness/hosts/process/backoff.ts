@@ -27,12 +27,12 @@ export class Backoff {
     }, left);
   }
 
-  connected(): void {
+  onConnected(): void {
     this.#connectedAt = performance.now();
   }
 
   /** Records that the connection closed or the attempt failed. */
-  lost(): void {
+  onConnectionLost(): void {
     const now = performance.now();
     const lasted = this.#connectedAt !== undefined && now - this.#connectedAt >= STABLE_CONNECTION_MS;
     this.#connectedAt = undefined;

@@ -11,12 +11,12 @@ import type { Answer, Message } from '../../../systems/contract.ts';
 import { Backoff } from './backoff.ts';
 import type { Address } from '../../../systems/program.ts';
 import type { EndOfTurn } from '../os/end-of-turn.ts';
-import { FrameWriter, MAX_FRAME, fitsFrame, writeAll, type Payload } from '../proxy/frames.ts';
+import { FrameWriter, MAX_FRAME_BYTES, fitsFrame, writeAll, type Payload } from '../proxy/frames.ts';
 import { setTimer } from '../os/timer.ts';
 import * as wire from '../proxy/wire.ts';
 
 /** Maximum bytes queued for a node that is not reading. Further requests end as `not-sent`. */
-const MAX_QUEUE = 2 * MAX_FRAME;
+const MAX_QUEUED_BYTES = 2 * MAX_FRAME_BYTES;
 
 interface PendingRequest {
   readonly payload: Payload;
@@ -36,7 +36,7 @@ export class ClientLink {
   readonly #sentRequests = new Map<number, PendingRequest>();
   readonly #flush = () => this.#write();
   #socket: Socket | undefined;
-  #isWelcomed = false;
+  #isHandshakeComplete = false;
   #closed = false;
   #requests = 0;
 
@@ -50,7 +50,7 @@ export class ClientLink {
   request(process: number, body: Message, timeout: number, done: (answer: Answer) => void): void {
     const id = wire.requestId(++this.#requests, process);
     const payload = wire.requestFrame(id, body);
-    if (this.#closed || !fitsFrame(payload) || (this.#socket?.writableLength ?? 0) > MAX_QUEUE) {
+    if (this.#closed || !fitsFrame(payload) || (this.#socket?.writableLength ?? 0) > MAX_QUEUED_BYTES) {
       setImmediate(() => done({ kind: 'not-sent' }));
       return;
     }
@@ -69,7 +69,7 @@ export class ClientLink {
   #write(): void {
     if (this.#unsentRequests.size === 0 || this.#closed) return;
     if (this.#socket === undefined) this.#backoff.attempt(() => this.#openConnection());
-    if (this.#socket === undefined || !this.#isWelcomed || this.#socket.destroyed) return;
+    if (this.#socket === undefined || !this.#isHandshakeComplete || this.#socket.destroyed) return;
     for (const [id, pending] of this.#unsentRequests) {
       this.#writer.push(pending.payload);
       this.#sentRequests.set(id, pending);
@@ -100,16 +100,16 @@ export class ClientLink {
     socket.on('error', () => undefined); // ignore: a 'close' event always follows an error
     socket.on('close', () => {
       this.#socket = undefined;
-      this.#isWelcomed = false;
-      this.#backoff.lost();
+      this.#isHandshakeComplete = false;
+      this.#backoff.onConnectionLost();
       this.#onConnectionLost();
     });
   }
 
   #onFrame(frame: wire.Frame): void {
     if (frame.kind === 'welcome') {
-      this.#isWelcomed = true;
-      this.#backoff.connected();
+      this.#isHandshakeComplete = true;
+      this.#backoff.onConnected();
       this.#write();
     } else if (frame.kind === 'reply') {
       const pending = this.#sentRequests.get(frame.id);

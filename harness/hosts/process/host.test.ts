@@ -10,7 +10,7 @@ import type { Link } from '../../../nemesis/host.ts';
 import type { Answer, ClientEnv, Message } from '../../../systems/contract.ts';
 import type { Host, HostEvent, HostOptions } from '../host.ts';
 import { listeningSocketsOf, pidsWithArgument } from '../os/testing/proc.ts';
-import { FrameWriter, MAX_FRAME, type Payload } from '../proxy/frames.ts';
+import { FrameWriter, MAX_FRAME_BYTES, type Payload } from '../proxy/frames.ts';
 import { startProcessHost } from './index.ts';
 import * as wire from '../proxy/wire.ts';
 
@@ -93,7 +93,7 @@ describe('a healthy system', () => {
     await startHost();
     const large = 'x'.repeat(5_000_000);
     expect(await sendRequest('n1', ['relay', 'n2', large])).toEqual(replyWith(large));
-    expect(await sendRequest('n1', ['echo', 'x'.repeat(MAX_FRAME)])).toEqual({ kind: 'not-sent' });
+    expect(await sendRequest('n1', ['echo', 'x'.repeat(MAX_FRAME_BYTES)])).toEqual({ kind: 'not-sent' });
   });
 
   test(
@@ -117,7 +117,7 @@ describe('a healthy system', () => {
     await startHost();
     let returned = false;
     const answer = new Promise<boolean>((resolve) => {
-      clients.request('n1', 'x'.repeat(MAX_FRAME + 1), 1000, () => resolve(returned));
+      clients.request('n1', 'x'.repeat(MAX_FRAME_BYTES + 1), 1000, () => resolve(returned));
     });
     returned = true;
     expect(await answer).toBe(true);

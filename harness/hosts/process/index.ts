@@ -56,7 +56,7 @@ class ProcessHost implements Host {
   readonly #marks = new MarkWaiters((kind, watch) => {
     for (const node of this.#nodes.values()) node.watch(kind, watch);
   });
-  readonly #ended = new AbortController();
+  readonly #stopController = new AbortController();
   #clients: Clients | undefined;
   #stopPromise: Promise<void> | undefined;
   /** Kills the nodes on a normal exit of the harness. The supervisor handles every other kind of exit. */
@@ -98,7 +98,7 @@ class ProcessHost implements Host {
     }
     // Watch marks before any node starts, so that none is missed.
     for (const mark of options.marks ?? []) {
-      void this.#marks.next(mark, this.#ended.signal).then((node) => {
+      void this.#marks.next(mark, this.#stopController.signal).then((node) => {
         if (node !== undefined) options.onMark?.(mark, node);
       });
     }
@@ -200,7 +200,7 @@ class ProcessHost implements Host {
   }
 
   async #stop(): Promise<void> {
-    this.#ended.abort();
+    this.#stopController.abort();
     this.#marks.close();
     this.#clients?.close();
     // Stop the nodes first, so that the supervisor has no registered groups left to kill.

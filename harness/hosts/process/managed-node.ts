@@ -36,9 +36,9 @@ export class ManagedNode {
   #conditions: NodeConditions = { skew: null, trouble: null };
   /** True if the conditions changed while the process was paused and it has not resumed since. */
   #conditionsPending = false;
-  /** Latest disk counters of the current process; `#diskBefore` sums those of earlier processes. */
-  #disk: DiskCounters = ZERO_COUNTERS;
-  #diskBefore: DiskCounters = ZERO_COUNTERS;
+  /** Latest disk counters of the current process; `#previousDiskCounters` sums those of earlier processes. */
+  #currentDiskCounters: DiskCounters = ZERO_COUNTERS;
+  #previousDiskCounters: DiskCounters = ZERO_COUNTERS;
 
   constructor(options: ManagedNodeOptions) {
     this.id = options.config.id;
@@ -60,7 +60,7 @@ export class ManagedNode {
           secret,
           supervisor,
           events: {
-            disk: (counters) => void (this.#disk = counters),
+            disk: (counters) => void (this.#currentDiskCounters = counters),
             reached: (watches) => watches.forEach((watch) => onReached(watch)),
             stranger: onForeignConnection,
           },
@@ -111,7 +111,7 @@ export class ManagedNode {
   /** Returns disk counters since the start of the run, using the last reported values if the node is silent. */
   async diskCounters(timeout: number): Promise<DiskCounters> {
     await this.fetchReport(timeout);
-    return sum(this.#diskBefore, this.#disk);
+    return sum(this.#previousDiskCounters, this.#currentDiskCounters);
   }
 
   flipBit(where: number): Promise<FlippedBit | undefined> {
@@ -146,7 +146,8 @@ export class ManagedNode {
     const report = await running.peer.call('report').catch(() => undefined);
     if (running !== this.#lifecycle.process) return undefined;
     this.#pendingReport = undefined;
-    if (report !== undefined) this.#disk = latestCounters(this.#disk, report.disk);
+    if (report !== undefined)
+      this.#currentDiskCounters = latestCounters(this.#currentDiskCounters, report.disk);
     return report;
   }
 
@@ -176,8 +177,8 @@ export class ManagedNode {
   }
 
   #forgetProcess(): void {
-    this.#diskBefore = sum(this.#diskBefore, this.#disk);
-    this.#disk = ZERO_COUNTERS;
+    this.#previousDiskCounters = sum(this.#previousDiskCounters, this.#currentDiskCounters);
+    this.#currentDiskCounters = ZERO_COUNTERS;
     this.#pendingReport = undefined;
     if (this.#lifecycle.isStopped) return;
     this.#options.publish(null).catch(() => undefined); // a proxy failure is reported elsewhere

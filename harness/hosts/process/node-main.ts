@@ -13,7 +13,7 @@ import { NodeLog } from '../os/node-log.ts';
 import { NodeRuntime, systemConfig } from './node-runtime.ts';
 import { takeSecret } from '../proxy/secret.ts';
 
-const NO_ANSWER = new Promise<never>(() => {});
+const NEVER_RESOLVES = new Promise<never>(() => {});
 
 process.on('disconnect', () => process.exit(NODE_EXIT_CODES.abandoned));
 if (!process.connected) process.exit(NODE_EXIT_CODES.abandoned);
@@ -35,14 +35,14 @@ host = connect<NodeOwner, NodeApi>(process, {
     async start({ peers, watches, conditions }) {
       log.write('start', { system: config.system, bugs: config.bugs, options: config.options });
       runtime.applyConditions(conditions);
-      if (!runtime.start(peers, watches)) return NO_ANSWER;
+      if (!runtime.start(peers, watches)) return NEVER_RESOLVES;
       started.resolve(true);
     },
-    setConditions: (conditions) => (runtime.applyConditions(conditions) ? Promise.resolve() : NO_ANSWER),
+    setConditions: (conditions) => (runtime.applyConditions(conditions) ? Promise.resolve() : NEVER_RESOLVES),
     async report() {
       await started.promise;
       const status = runtime.status();
-      if (status === undefined) return NO_ANSWER;
+      if (status === undefined) return NEVER_RESOLVES;
       const { marks, clock, diskHealth } = runtime;
       return { status, marks: marks.counts, clockError: clock.error(), disk: diskHealth.counters };
     },
@@ -70,7 +70,7 @@ function failToStart(error: unknown): Promise<never> {
   const reason = error instanceof Error ? (error.stack ?? error.message) : String(error);
   log.write('failed', { reason });
   reportAndExit('failed', reason);
-  return NO_ANSWER;
+  return NEVER_RESOLVES;
 }
 
 /** Reports the reason to the host and exits. Exits anyway if the host is unreachable. */
@@ -79,7 +79,7 @@ function reportAndExit(kind: 'halted' | 'failed', reason: string): void {
   process.exitCode = NODE_EXIT_CODES[kind];
   const exit = () => process.exit(NODE_EXIT_CODES[kind]);
   // A system that failed to load has no connection yet.
-  host ??= connect<NodeOwner>(process, { calls: { listen: () => NO_ANSWER } });
+  host ??= connect<NodeOwner>(process, { calls: { listen: () => NEVER_RESOLVES } });
   void host.emit('ending', { state: kind === 'halted' ? 'halted' : 'exited', reason }).then(exit);
   setTimeout(exit, 500);
 }

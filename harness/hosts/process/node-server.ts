@@ -8,7 +8,7 @@ import { CLIENTS } from '../../../nemesis/host.ts';
 import type { Message, NodeId, RequestId } from '../../../systems/contract.ts';
 import type { Address } from '../../../systems/program.ts';
 import type { EndOfTurn } from '../os/end-of-turn.ts';
-import { FrameWriter, MAX_FRAME, writeAll, type Payload } from '../proxy/frames.ts';
+import { FrameWriter, MAX_FRAME_BYTES, writeAll, type Payload } from '../proxy/frames.ts';
 import type { NodeLog } from '../os/node-log.ts';
 import { matchesSecret } from '../proxy/secret.ts';
 import * as wire from '../proxy/wire.ts';
@@ -157,7 +157,7 @@ class Connection {
   }
 
   send(payload: Payload): void {
-    if (!this.#writer.push(payload)) throw new Error(`a reply longer than ${MAX_FRAME} bytes`);
+    if (!this.#writer.push(payload)) throw new Error(`a reply longer than ${MAX_FRAME_BYTES} bytes`);
     this.#endOfTurn.add(this.#flush);
   }
 

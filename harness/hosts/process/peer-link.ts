@@ -8,12 +8,12 @@ import type { Message, NodeId } from '../../../systems/contract.ts';
 import { Backoff } from './backoff.ts';
 import type { Address } from '../../../systems/program.ts';
 import type { EndOfTurn } from '../os/end-of-turn.ts';
-import { FrameWriter, MAX_FRAME, minPayloadSize, writeAll } from '../proxy/frames.ts';
+import { FrameWriter, MAX_FRAME_BYTES, minPayloadSize, writeAll } from '../proxy/frames.ts';
 import type { NodeLog } from '../os/node-log.ts';
 import * as wire from '../proxy/wire.ts';
 
 /** The queue limit in bytes. It must fit a frame of the maximum size, or such a frame could never be sent. */
-const MAX_QUEUE = 2 * MAX_FRAME;
+const MAX_QUEUE = 2 * MAX_FRAME_BYTES;
 
 export class PeerLink {
   readonly #ownId: NodeId;
@@ -57,7 +57,7 @@ export class PeerLink {
       this.#log.write('peer-messages-dropped', { peer: this.#peerId, count: this.#droppedCount });
       this.#droppedCount = 0;
     }
-    if (!this.#writer.push(payload)) throw new Error(`a message longer than ${MAX_FRAME} bytes`);
+    if (!this.#writer.push(payload)) throw new Error(`a message longer than ${MAX_FRAME_BYTES} bytes`);
     this.#endOfTurn.add(this.#flush);
   }
 
@@ -78,7 +78,7 @@ export class PeerLink {
     this.#socket = socket;
     socket.on('connect', () => {
       this.#isConnected = true;
-      this.#backoff.connected();
+      this.#backoff.onConnected();
       const greeting = new FrameWriter();
       greeting.push(wire.helloFrame(this.#ownId, this.#secret));
       writeAll(socket, greeting.take());
@@ -88,7 +88,7 @@ export class PeerLink {
     socket.on('close', () => {
       this.#socket = undefined;
       this.#isConnected = false;
-      this.#backoff.lost();
+      this.#backoff.onConnectionLost();
       this.#write();
     });
     socket.resume(); // read only to detect the close

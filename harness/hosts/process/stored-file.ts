@@ -33,7 +33,7 @@ const WRITE_BACK_DELAY_MS = 5_000;
 export class StoredFile {
   readonly #directory: string;
   readonly #path: string;
-  readonly #temporary: string;
+  readonly #temporaryPath: string;
   readonly #diskHealth: DiskHealth;
   readonly #onCompletion: (completion: DiskCompletion) => void;
   /** Steps not yet started. */
@@ -64,7 +64,7 @@ export class StoredFile {
   ) {
     this.#directory = directory;
     this.#path = `${directory}/${name}`;
-    this.#temporary = temporaryPath(directory, name);
+    this.#temporaryPath = temporaryPath(directory, name);
     this.#diskHealth = health;
     this.#onCompletion = complete;
     this.#size = size;
@@ -259,16 +259,16 @@ export class StoredFile {
     const last = batch.at(-1);
     if (last?.kind !== 'replace') return;
     try {
-      const temporary = await open(this.#temporary, 'w');
+      const temporary = await open(this.#temporaryPath, 'w');
       try {
         await writeAt(temporary, [last.bytes], 0);
         await fsync(temporary);
       } finally {
         await close(temporary);
       }
-      await rename(this.#temporary, this.#path);
+      await rename(this.#temporaryPath, this.#path);
     } catch (cause) {
-      await unlink(this.#temporary).catch(() => undefined);
+      await unlink(this.#temporaryPath).catch(() => undefined);
       throw cause;
     }
     await this.#closeHandle();

@@ -56,7 +56,7 @@ class ProgramHost implements Host {
   readonly #containers: NodeContainers;
   readonly #marks: Marks;
   readonly #printedStatuses = new PrintedStatuses((node, status) => this.#options.onStatus?.(node, status));
-  readonly #ended = new AbortController();
+  readonly #stopController = new AbortController();
   readonly #signal: AbortSignal;
   readonly #readiness: Readiness;
   /** Pending status requests. A node gets no new request until the previous one settles. */
@@ -77,17 +77,20 @@ class ProgramHost implements Host {
     this.#containers = new NodeContainers(options);
     this.#topology = options.topology ?? topologyOf(options.nodes);
     this.groups = this.#topology.groups;
-    this.#signal = AbortSignal.any([this.#ended.signal, ...(options.signal ? [options.signal] : [])]);
+    this.#signal = AbortSignal.any([
+      this.#stopController.signal,
+      ...(options.signal ? [options.signal] : []),
+    ]);
     this.#readiness = new Readiness({
       system: options.system,
       env: this.#programEnv(0, 'harness'),
-      runOn: this.#runOn,
+      runOn: this.#runOnNode,
       hasStatus: async (node, timeout) => (await this.status(node, timeout)) !== undefined,
       signal: this.#signal,
     });
     this.#marks = new Marks(options.system.program.shows ?? {});
     for (const mark of options.marks ?? []) {
-      void this.#marks.next(mark, this.#ended.signal).then((node) => {
+      void this.#marks.next(mark, this.#stopController.signal).then((node) => {
         if (node !== undefined) options.onMark?.(mark, node);
       });
     }
@@ -95,7 +98,7 @@ class ProgramHost implements Host {
 
   async start(): Promise<void> {
     void this.#backend.lost?.then((reason) => {
-      this.#ended.abort(new SetupError(reason));
+      this.#stopController.abort(new SetupError(reason));
       if (this.#isUp) this.#options.onLost?.(reason);
     });
     const env = this.#programEnv(0, 'harness');
@@ -106,7 +109,7 @@ class ProgramHost implements Host {
       },
       onLine: (id, line, incarnation) => {
         this.#marks.matchLine(line, id);
-        if (incarnation === undefined || this.#ended.signal.aborted) return;
+        if (incarnation === undefined || this.#stopController.signal.aborted) return;
         const status = this.#node(id).program.statusIn?.(line, env, id);
         if (status !== undefined) this.#printedStatuses.add(id, status, incarnation);
       },
@@ -140,12 +143,12 @@ class ProgramHost implements Host {
       step && this.#readiness.awaitWhileAlive(rethrowAsSetupError(step), nodes);
     await during('forming', this, async () => {
       await startInOrder(program, nodes, this.#readiness, this.#containers.runJob);
-      if (steps.settle) await watching(program.settle?.(env, this.#runOn, options));
+      if (steps.settle) await watching(program.settle?.(env, this.#runOnNode, options));
       await this.#readiness.awaitAtStart(nodes);
     });
     const served = { ...env, nodes: this.#topology.clientNodes };
     if (steps.prepare && program.prepare !== undefined)
-      await during('preparing', this, () => watching(program.prepare?.(served, this.#runOn, options)));
+      await during('preparing', this, () => watching(program.prepare?.(served, this.#runOnNode, options)));
     const ended = nodes.find(({ reason }) => reason !== undefined);
     if (ended !== undefined) throw new SetupError(`${ended.id} failed to start: ${ended.reason}`);
     if (copy?.kind === 'save') await Promise.all(nodes.map((node) => node.shutdown()));
@@ -277,7 +280,9 @@ class ProgramHost implements Host {
       return { role: node.kind, leader: null };
     let question = this.#pendingStatuses.get(node.id);
     if (question === undefined) {
-      question = Promise.resolve(node.program.status?.(this.#programEnv(0, 'harness'), node.id, this.#runOn))
+      question = Promise.resolve(
+        node.program.status?.(this.#programEnv(0, 'harness'), node.id, this.#runOnNode),
+      )
         .then(
           (status) =>
             status && {
@@ -296,7 +301,7 @@ class ProgramHost implements Host {
     const action = this.#options.system.program.actions?.[name];
     if (action === undefined) throw new Error(`this program has no action ${JSON.stringify(name)}`);
     try {
-      return await action.run(this.#programEnv(0, 'harness'), node, this.#runOn);
+      return await action.run(this.#programEnv(0, 'harness'), node, this.#runOnNode);
     } catch (error) {
       const state = this.state(node);
       // Another fault stopped the node during the action, which says nothing about the action.
@@ -342,12 +347,12 @@ class ProgramHost implements Host {
   }
 
   async stop(): Promise<void> {
-    this.#ended.abort();
+    this.#stopController.abort();
     await Promise.allSettled([...this.#nodes.values()].map((node) => node.stop()));
     await this.#backend.down().finally(() => this.#containers.removeUserFiles());
   }
 
-  readonly #runOn: RunOn = (node, command) => this.#node(node).run(command);
+  readonly #runOnNode: RunOn = (node, command) => this.#node(node).run(command);
 
   #programEnv(seed: number, by: 'clients' | 'harness'): ProgramEnv {
     const draw = uniformRandom(seed, this.#options.branching);

@@ -12,7 +12,7 @@ import type { ProgramNode } from './program-node.ts';
 import { SDK_OUTPUT } from './sdk-output.ts';
 
 /** The number of folders that a notice lists. */
-const MAX_LISTED = 5;
+const MAX_LISTED_FOLDERS = 5;
 
 interface NodeContainersOptions extends Pick<HostOptions, 'directory' | 'onNotice'> {
   readonly system: ProgramSystem;
@@ -23,7 +23,7 @@ interface NodeContainersOptions extends Pick<HostOptions, 'directory' | 'onNotic
 export class NodeContainers {
   readonly #options: NodeContainersOptions;
   /** The kinds of node that a power loss has hit. */
-  readonly #examinedKinds = new Set<string | undefined>();
+  readonly #kindsHitByPowerLoss = new Set<string | undefined>();
   /** The copies of bind mounts in the run folder. */
   readonly #bindCopies: BindCopy[] = [];
   #containers: Containers | undefined;
@@ -75,8 +75,10 @@ export class NodeContainers {
     await containers.create();
     this.#containers = containers;
     for (const node of nodes) node.container = containers.find(node.id);
-    if (disks.areMounted && containers.shared.length > 0)
-      onNotice?.(`disk faults do not reach ${containers.shared.join(', ')}, which several nodes share`);
+    if (disks.areMounted && containers.sharedFolders.length > 0)
+      onNotice?.(
+        `disk faults do not reach ${containers.sharedFolders.join(', ')}, which several nodes share`,
+      );
   }
 
   /** Call after all nodes and disks have stopped. */
@@ -94,13 +96,14 @@ export class NodeContainers {
 
   /** Call after a power loss. Names the files that the node keeps outside its volumes, once for each kind. */
   afterPowerLoss({ id, kind, container }: ProgramNode): void {
-    if (container === undefined || this.#examinedKinds.has(kind)) return;
-    this.#examinedKinds.add(kind);
+    if (container === undefined || this.#kindsHitByPowerLoss.has(kind)) return;
+    this.#kindsHitByPowerLoss.add(kind);
     const folders = container.files.unprotectedFolders();
     if (folders.length === 0) return;
-    const listed = [...folders.slice(0, MAX_LISTED), ...(folders.length > MAX_LISTED ? ['…'] : [])].join(
-      ', ',
-    );
+    const listed = [
+      ...folders.slice(0, MAX_LISTED_FOLDERS),
+      ...(folders.length > MAX_LISTED_FOLDERS ? ['…'] : []),
+    ].join(', ');
     this.#options.onNotice?.(
       `the power loss did not reach the files of ${id} in ${listed}, which are in no volume; list the folders in \`data\` to test them`,
     );

@@ -7,7 +7,7 @@ import type { NodeSandbox } from './backend.ts';
 import type { NodeProcesses } from './node-processes.ts';
 import type { NodeProcess } from './machine.ts';
 
-const PROCESS_MARK = 'FAULTLINE_PROCESS';
+const PROCESS_MARKER_VARIABLE = 'FAULTLINE_PROCESS';
 /** A mark is unique without being random, because random bytes would depend on the earlier runs of this process. */
 const marks = perRun(() => ({ count: 0 }));
 
@@ -34,7 +34,7 @@ export class ProcessSet {
   readonly #members = new Map<string, { readonly process: NodeProcess; readonly tree: NodeProcesses }>();
   #resolveGone = (): void => undefined;
   #isPaused = false;
-  #ending: Promise<void> | undefined;
+  #endPromise: Promise<void> | undefined;
 
   constructor(options: ProcessSetOptions) {
     this.#options = options;
@@ -52,7 +52,7 @@ export class ProcessSet {
   observe(): 'running' | 'stopped' | 'ended' {
     const free = [...this.#members].filter(([name]) => !this.#options.holds.has(name));
     const states = free.map(([, { process }]) => process.observe());
-    if (this.#ending !== undefined || states.includes('ended')) return 'ended';
+    if (this.#endPromise !== undefined || states.includes('ended')) return 'ended';
     if (states.length === 0) return this.#isPaused ? 'stopped' : 'running';
     return states.includes('running') ? 'running' : 'stopped';
   }
@@ -62,7 +62,7 @@ export class ProcessSet {
   }
 
   start(name: string): void {
-    if (this.#ending !== undefined) return;
+    if (this.#endPromise !== undefined) return;
     const { place, spawn } = this.#options;
     const own: NodeSandbox = { ...place, ...(place.part?.(name) ?? this.#localSandbox()) };
     const process = spawn(name, own, (reason) => {
@@ -73,7 +73,7 @@ export class ProcessSet {
   }
 
   /** Pauses or resumes a process, as the node's state and the process's own hold require. */
-  async settle(name: string): Promise<void> {
+  async applyPauseState(name: string): Promise<void> {
     const isPaused = this.#isPaused || this.#options.holds.get(name) === 'paused';
     await (isPaused ? this.member(name)?.pause() : this.member(name)?.resume());
   }
@@ -87,7 +87,7 @@ export class ProcessSet {
     this.#isPaused = false;
     const { place, holds } = this.#options;
     if (place.part !== undefined)
-      return void (await Promise.all([...this.#members.keys()].map((name) => this.settle(name))));
+      return void (await Promise.all([...this.#members.keys()].map((name) => this.applyPauseState(name))));
     const held = [...this.#members].flatMap(([name, { tree }]) => (holds.has(name) ? tree.list() : []));
     if (held.length === 0) return place.processes.resume();
     return this.#processSubset(() => place.processes.list().filter((pid) => !held.includes(pid))).resume();
@@ -116,18 +116,18 @@ export class ProcessSet {
       onEnd(reason);
       this.#resolveGone();
     };
-    return (this.#ending ??= finish());
+    return (this.#endPromise ??= finish());
   }
 
   /** Returns what confines signals to one new process and its descendants. */
   #localSandbox(): Pick<NodeSandbox, 'processes' | 'env' | 'began'> {
     const { place } = this.#options;
     const mark = `${process.pid}-${process.hrtime.bigint()}-${++marks().count}`;
-    const descendants = new ProcessTree(`${PROCESS_MARK}=${mark}`);
+    const descendants = new ProcessTree(`${PROCESS_MARKER_VARIABLE}=${mark}`);
     const mains: number[] = [];
     return {
       processes: this.#processSubset(() => descendants.list(mains.splice(0))),
-      env: { ...place.env, [PROCESS_MARK]: mark },
+      env: { ...place.env, [PROCESS_MARKER_VARIABLE]: mark },
       began: (pid) => {
         mains.push(pid);
         place.began(pid);

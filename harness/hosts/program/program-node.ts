@@ -19,11 +19,11 @@ import type { SdkOutput } from './sdk-output.ts';
 import type { User } from './user.ts';
 
 /** Timeout of a setup step, in ms. `initdb` has taken 14 s on a busy machine. */
-const SETUP_LIMIT = 120_000;
+const SETUP_TIMEOUT_MS = 120_000;
 /** Timeout of a graceful shutdown, in ms. Matches the usual default for containers. */
-const SHUTDOWN_LIMIT = 10_000;
+const SHUTDOWN_TIMEOUT_MS = 10_000;
 /** Time to wait for a program to exit after a disk failure, in ms. */
-const HALT_LIMIT = 1000;
+const HALT_TIMEOUT_MS = 1000;
 /** A program that ends within this many ms of its start has failed to start, even if a weak readiness check passed. */
 const STARTUP_PERIOD = 2000;
 
@@ -70,7 +70,7 @@ export class ProgramNode {
   #startedAt = 0;
   readonly #readyPattern: RegExp | undefined;
   #hasLoggedReadyLine = false;
-  #spawns = 0;
+  #spawnCount = 0;
   #isShuttingDown = false;
 
   constructor(options: ProgramNodeOptions) {
@@ -101,7 +101,7 @@ export class ProgramNode {
 
   /** Changes whenever a process of the node starts. Undefined during a shutdown, when a program may clear its state. */
   get incarnation(): number | undefined {
-    return this.#isShuttingDown ? undefined : this.#spawns;
+    return this.#isShuttingDown ? undefined : this.#spawnCount;
   }
 
   /** Whether the program has logged its readiness line since its last start. True if none is configured. */
@@ -136,7 +136,7 @@ export class ProgramNode {
 
   async setUp(): Promise<void> {
     await this.#sdkOutput.create(this.#options.user);
-    await this.#learnVersionOfImage();
+    await this.#detectImageVersion();
     if (this.#options.isRestored === true) return;
     try {
       await this.program.setup?.(this.description, (command) => this.run(command));
@@ -183,7 +183,7 @@ export class ProgramNode {
           },
         });
       });
-      for (const name of this.#holds.keys()) await this.#processSet?.settle(name);
+      for (const name of this.#holds.keys()) await this.#processSet?.applyPauseState(name);
     });
   }
 
@@ -212,7 +212,7 @@ export class ProgramNode {
   pauseProcess(name: string): Promise<void> {
     return this.#lifecycle.enqueueChange(async () => {
       this.#holds.set(name, 'paused');
-      await Promise.all([this.#processSet?.settle(name), this.#options.disk?.releaseHolds()]);
+      await Promise.all([this.#processSet?.applyPauseState(name), this.#options.disk?.releaseHolds()]);
     });
   }
 
@@ -224,7 +224,7 @@ export class ProgramNode {
         this.#startedAt = performance.now();
         this.#processSet.start(name);
       }
-      await this.#processSet?.settle(name);
+      await this.#processSet?.applyPauseState(name);
     });
   }
 
@@ -261,14 +261,14 @@ export class ProgramNode {
     return this.#lifecycle.shutDown((process) => this.#shutDown(process));
   }
 
-  /** Sets the disk fault. When clearing one that caused errors, waits up to `HALT_LIMIT` ms for a resulting exit. */
+  /** Sets the disk fault. When clearing one that caused errors, waits up to `HALT_TIMEOUT_MS` ms for a resulting exit. */
   async setDiskFault(trouble: DiskFault | null): Promise<void> {
     const wasTold = await this.clockAndDisk.setDiskFault(trouble);
     if (trouble !== null || !wasTold) return;
     const late = new AbortController();
     await Promise.race([
       this.#lifecycle.process?.gone,
-      sleep(HALT_LIMIT, undefined, late).catch(() => undefined),
+      sleep(HALT_TIMEOUT_MS, undefined, late).catch(() => undefined),
     ]);
     late.abort();
   }
@@ -288,13 +288,13 @@ export class ProgramNode {
     return this.#machine.run(argv, {
       cwd: this.#options.description.data,
       env,
-      timeout: command.timeout ?? SETUP_LIMIT,
+      timeout: command.timeout ?? SETUP_TIMEOUT_MS,
       shownAs: command.argv,
     });
   }
 
   /** If the command fails, the version stays unknown, and the program assumes its newest release. */
-  async #learnVersionOfImage(): Promise<void> {
+  async #detectImageVersion(): Promise<void> {
     const argv = this.program.versionCommand;
     if (argv === undefined) return;
     const output = await this.run({ argv, timeout: VERSION_TIMEOUT }).catch(() => '');
@@ -304,7 +304,7 @@ export class ProgramNode {
   async #shutDown(process: Pick<NodeProcess, 'end'>): Promise<ShutdownResult> {
     this.#isShuttingDown = true;
     try {
-      return await process.end(this.#stopSignal, SHUTDOWN_LIMIT);
+      return await process.end(this.#stopSignal, SHUTDOWN_TIMEOUT_MS);
     } finally {
       this.#isShuttingDown = false;
     }
@@ -331,7 +331,7 @@ export class ProgramNode {
   ): NodeProcess {
     const { description, logs, disk, onLine } = this.#options;
     const { argv, env } = this.#commandInNode(given, options.place);
-    this.#spawns++;
+    this.#spawnCount++;
     return (options.place.machine ?? localMachine).spawn({
       ...options,
       fifo: this.container?.pipeOf(options.output ?? 'output.log'),

@@ -16,7 +16,7 @@ const RESTART_TIMEOUT = 10_000;
  */
 const MAX_RESTART_TIMEOUT = 25_000;
 /** The pause between two probes is a share of the wait so far, within limits in ms. Each probe costs CPU time. */
-const PROBE_PAUSE = { share: 0.1, least: 50, most: 500 } as const;
+const PROBE_BACKOFF = { share: 0.1, least: 50, most: 500 } as const;
 
 export interface ReadinessOptions {
   readonly system: ProgramSystem;
@@ -104,8 +104,8 @@ export class Readiness {
     const pause = (): Promise<void> =>
       sleep(
         Math.min(
-          PROBE_PAUSE.most,
-          Math.max(PROBE_PAUSE.least, Math.round((performance.now() - start) * PROBE_PAUSE.share)),
+          PROBE_BACKOFF.most,
+          Math.max(PROBE_BACKOFF.least, Math.round((performance.now() - start) * PROBE_BACKOFF.share)),
         ),
       );
     const isOver = (): boolean =>

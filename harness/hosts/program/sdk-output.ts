@@ -8,13 +8,13 @@ export const SDK_OUTPUT = 'assertions';
 
 export class SdkOutput {
   readonly #folder: string;
-  readonly #shownAs: string;
+  readonly #aliasPath: string;
   #files = 0;
 
   /** `linkTo` returns the path at which the node sees a folder. */
   constructor(logs: string, linkTo: (folder: string) => string | undefined) {
     this.#folder = join(logs, SDK_OUTPUT);
-    this.#shownAs = linkTo(resolve(this.#folder)) ?? this.#folder;
+    this.#aliasPath = linkTo(resolve(this.#folder)) ?? this.#folder;
   }
 
   async create(user: User | undefined): Promise<void> {
@@ -24,7 +24,7 @@ export class SdkOutput {
 
   /** Returns the environment of a new process. The SDKs truncate the file, so no two processes share one. */
   nextEnv(): { readonly [name: string]: string } {
-    return { ANTITHESIS_SDK_LOCAL_OUTPUT: join(this.#shownAs, `${this.#files++}.jsonl`) };
+    return { ANTITHESIS_SDK_LOCAL_OUTPUT: join(this.#aliasPath, `${this.#files++}.jsonl`) };
   }
 
   /** Removes the folder if the program uses no SDK. */

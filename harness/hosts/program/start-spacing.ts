@@ -8,7 +8,7 @@ import { uniformRandom } from '../os/random.ts';
 /** The range of the time between two starts, in ms. It exceeds a sync and a round trip, which a vote needs. */
 const [MIN_GAP, MAX_GAP] = [10, 30];
 /** More nodes than this get shorter gaps. */
-const SMALL_CLUSTER = 10;
+const SMALL_CLUSTER_SIZE = 10;
 
 /** Returns a function that resolves when the next node may start. */
 export function createStartSpacer(seed: number, nodes: number): () => Promise<void> {
@@ -16,7 +16,7 @@ export function createStartSpacer(seed: number, nodes: number): () => Promise<vo
   let next = -Infinity;
   return async () => {
     const wait = Math.max(0, next - performance.now());
-    const gap = (MIN_GAP + draw() * (MAX_GAP - MIN_GAP)) * Math.min(1, SMALL_CLUSTER / nodes);
+    const gap = (MIN_GAP + draw() * (MAX_GAP - MIN_GAP)) * Math.min(1, SMALL_CLUSTER_SIZE / nodes);
     next = performance.now() + wait + gap;
     if (wait > 0) await sleep(wait);
   };

@@ -14,14 +14,14 @@ import { Processes } from '../os/processes.ts';
 import { LinkProxy } from '../proxy/link-proxy.ts';
 import { ProcessTree } from '../os/process-tree.ts';
 import { loopback } from '../os/loopback.ts';
-import { RUN_MARK } from '../os/run-mark.ts';
+import { RUN_MARKER_VARIABLE } from '../os/run-mark.ts';
 import { newSecret } from '../proxy/secret.ts';
 import { Supervisor } from '../os/supervisor.ts';
 import { MAX_PROXIED_NODES } from './limits.ts';
 
 /** Maximum data folder path length. A Unix socket path, including the file name, is limited to 107 characters. */
 const MAX_PATH_LENGTH = 80;
-const NODE_MARK = 'FAULTLINE_NODE';
+const NODE_MARKER_VARIABLE = 'FAULTLINE_NODE';
 
 export interface ProxiesOptions {
   readonly nodes: readonly NodeId[];
@@ -34,7 +34,7 @@ export interface ProxiesOptions {
 export class Proxies implements Backend {
   readonly #options: ProxiesOptions;
   /** Marker in the environment of every process of the run, so that leftovers can be found after the harness dies. */
-  readonly #run = newSecret();
+  readonly #runMarker = newSecret();
   #proxy: LinkProxy | undefined;
   #supervisor: Supervisor | undefined;
   #folder: string | undefined;
@@ -47,13 +47,13 @@ export class Proxies implements Backend {
     const { nodes, ports, seed, onForeignConnection } = this.#options;
     if (nodes.length > MAX_PROXIED_NODES)
       throw new Error(`host proxies supports at most ${MAX_PROXIED_NODES} nodes`);
-    process.env[RUN_MARK] = this.#run;
+    process.env[RUN_MARKER_VARIABLE] = this.#runMarker;
     this.#supervisor = new Supervisor();
     const hosts = nodes.map((node) => [
       node,
       { proxy: this.#proxyAddress(node), behind: this.#listenAddress(node) },
     ]);
-    const marks = nodes.map((node) => [node, `${NODE_MARK}=${this.#environmentMarkOf(node)}`]);
+    const marks = nodes.map((node) => [node, `${NODE_MARKER_VARIABLE}=${this.#environmentMarkOf(node)}`]);
     this.#proxy = new LinkProxy(
       {
         nodes,
@@ -87,12 +87,12 @@ export class Proxies implements Backend {
 
   place(node: NodeId): NodeSandbox {
     const mark = this.#environmentMarkOf(node);
-    const tree = new ProcessTree(`${NODE_MARK}=${mark}`);
+    const tree = new ProcessTree(`${NODE_MARKER_VARIABLE}=${mark}`);
     const mains: number[] = [];
     return {
       processes: new Processes(() => tree.list(mains.splice(0))),
       within: [],
-      env: { [NODE_MARK]: mark },
+      env: { [NODE_MARKER_VARIABLE]: mark },
       began: (pid) => {
         mains.push(pid);
         this.#supervisor?.register(pid);
@@ -137,7 +137,7 @@ export class Proxies implements Backend {
   }
 
   #environmentMarkOf(node: NodeId): string {
-    return `${this.#run}/${node}`;
+    return `${this.#runMarker}/${node}`;
   }
 
   /** Returns the address that a node's program listens on. */

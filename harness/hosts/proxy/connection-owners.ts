@@ -38,21 +38,21 @@ export class ConnectionOwners {
   /** Returns the connecting endpoint, `FOREIGN_PEER` if it is not part of this run, or undefined if it has closed. */
   findConnectingEndpoint(socket: Socket): Endpoint | typeof FOREIGN_PEER | undefined {
     const recent = this.#sockets.recentPeer(socket);
-    const known = recent === undefined ? undefined : this.#knownHolder(recent);
+    const known = recent === undefined ? undefined : this.#findKnownOwner(recent);
     if (known !== undefined) return known;
     const name = this.#sockets.peer(socket);
     if (name === undefined) return undefined;
-    const found = this.#knownHolder(name) ?? this.#ownerAmong(name, this.#refreshProcesses());
+    const found = this.#findKnownOwner(name) ?? this.#findSocketOwner(name, this.#refreshProcesses());
     return found ?? (this.#sockets.peer(socket) === name ? FOREIGN_PEER : undefined);
   }
 
   /** Searches the harness and the processes that were found before. */
-  #knownHolder(name: string): Endpoint | undefined {
-    return hasOpenFile(process.pid, name) ? CLIENTS : this.#ownerAmong(name);
+  #findKnownOwner(name: string): Endpoint | undefined {
+    return hasOpenFile(process.pid, name) ? CLIENTS : this.#findSocketOwner(name);
   }
 
   /** Returns the node that owns the socket `name`, or `CLIENTS` if one of the PIDs in `others` owns it. */
-  #ownerAmong(name: string, others: readonly number[] = []): Endpoint | undefined {
+  #findSocketOwner(name: string, others: readonly number[] = []): Endpoint | undefined {
     for (const [node, { processes }] of this.#processesByNode)
       if (processes.some((pid) => hasOpenFile(pid, name))) return node;
     return others.some((pid) => hasOpenFile(pid, name)) ? CLIENTS : undefined;

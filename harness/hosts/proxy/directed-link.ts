@@ -1,7 +1,7 @@
 /** One directed link of the proxy: its cut mode, traffic shape, counters and connections. */
 import { CLIENTS, type CutMode, type Endpoint, type Shape } from '../../../nemesis/host.ts';
 import type { Fate } from '../host.ts';
-import type { KeptMessages } from './kept-messages.ts';
+import type { MessageRecorder } from './kept-messages.ts';
 
 /** One direction of a connection, notified when its link changes. */
 interface LinkListener {
@@ -33,30 +33,33 @@ export class DirectedLink {
   mangled = 0;
   readonly #random: () => number;
   /** Delivery time of the last message. Later messages are never due earlier. */
-  #lastDue = 0;
-  readonly #keptMessages: KeptMessages | undefined;
+  #lastDeliveryTime = 0;
+  readonly #messageRecorder: MessageRecorder | undefined;
   readonly #linkId: number;
 
   /** `kept` records the messages that the link carries. */
-  constructor(from: Endpoint, to: Endpoint, random: () => number, kept?: KeptMessages) {
+  constructor(from: Endpoint, to: Endpoint, random: () => number, kept?: MessageRecorder) {
     this.from = from;
     this.to = to;
     this.#random = random;
-    this.#keptMessages = kept;
+    this.#messageRecorder = kept;
     this.#linkId = kept?.add(this) ?? 0;
   }
 
   /** Records whether complete frames that entered the link at the time `sent` were delivered, cut or lost. */
-  recordFate(fate: Fate, sent: number, at: number, frames: readonly Buffer[]): void {
-    this.#keptMessages?.record(this.#linkId, fate, sent, at, frames);
+  recordOutcome(fate: Fate, sent: number, at: number, frames: readonly Buffer[]): void {
+    this.#messageRecorder?.record(this.#linkId, fate, sent, at, frames);
   }
 
   /** Returns the delivery time of a message sent now. */
   deliveryTime(now: number): number {
     if (this.shape !== null) {
-      this.#lastDue = Math.max(this.#lastDue, now + this.shape.delay + this.#random() * this.shape.jitter);
+      this.#lastDeliveryTime = Math.max(
+        this.#lastDeliveryTime,
+        now + this.shape.delay + this.#random() * this.shape.jitter,
+      );
     }
-    return Math.max(this.#lastDue, now);
+    return Math.max(this.#lastDeliveryTime, now);
   }
 
   /** Returns the deliveries of a complete message sent now; empty if the message is lost. */
@@ -91,7 +94,7 @@ export class DirectedLink {
   setShape(shape: Shape | null): void {
     this.shape = shape;
     const latest = performance.now() + (shape === null ? 0 : shape.delay + shape.jitter);
-    this.#lastDue = Math.min(this.#lastDue, latest);
+    this.#lastDeliveryTime = Math.min(this.#lastDeliveryTime, latest);
     for (const pipe of this.pipes) pipe.deliverBy(latest);
   }
 }

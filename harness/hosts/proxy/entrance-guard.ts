@@ -15,7 +15,7 @@ const MAX_HELLO_BYTES = 1024;
  */
 const MAX_UNIDENTIFIED_CONNECTIONS = 64;
 
-export class EntranceGuard {
+export class ConnectionAuthenticator {
   readonly #secret: string;
   readonly #onForeignConnection: () => void;
   readonly #unidentifiedSockets = new Set<Socket>();

@@ -1,6 +1,13 @@
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { FrameAssembler, FrameWriter, HEADER_SIZE, MAX_FRAME, frameEnd, type Payload } from './frames.ts';
+import {
+  FrameAssembler,
+  FrameWriter,
+  HEADER_SIZE,
+  MAX_FRAME_BYTES,
+  frameEnd,
+  type Payload,
+} from './frames.ts';
 import {
   FrameReader,
   WireError,
@@ -59,11 +66,11 @@ test('buffers that the frame writer has returned are not overwritten', () => {
 
 test('a frame of exactly the maximum length is written, and a longer one is not', () => {
   const writer = new FrameWriter();
-  expect(writer.push('x'.repeat(MAX_FRAME + 1))).toBe(false);
-  expect(writer.push('€'.repeat(MAX_FRAME / 2))).toBe(false);
+  expect(writer.push('x'.repeat(MAX_FRAME_BYTES + 1))).toBe(false);
+  expect(writer.push('€'.repeat(MAX_FRAME_BYTES / 2))).toBe(false);
   expect(writer.size).toBe(0);
-  expect(writer.push('x'.repeat(MAX_FRAME))).toBe(true);
-  expect(writer.size).toBe(HEADER_SIZE + MAX_FRAME);
+  expect(writer.push('x'.repeat(MAX_FRAME_BYTES))).toBe(true);
+  expect(writer.size).toBe(HEADER_SIZE + MAX_FRAME_BYTES);
 });
 
 test('an oversized frame length stops the parsing, after the earlier frames are returned, and the remaining bytes are kept', () => {
@@ -124,7 +131,7 @@ test("a message's binary data is delivered with its JSON, however it is chunked"
 });
 
 test('the frame size limit also counts binary data', () => {
-  const room = MAX_FRAME - 5 - '["message",{"bytes":null}]'.length;
+  const room = MAX_FRAME_BYTES - 5 - '["message",{"bytes":null}]'.length;
   expect(new FrameWriter().push(messageFrame({ bytes: new Uint8Array(room) }))).toBe(true);
   expect(new FrameWriter().push(messageFrame({ bytes: new Uint8Array(room + 1) }))).toBe(false);
 });

@@ -7,7 +7,7 @@ import type { Writable } from 'node:stream';
 export const HEADER_SIZE = 4;
 
 /** Maximum frame length in bytes. A larger length is treated as garbage. */
-export const MAX_FRAME = 8 * 1024 * 1024;
+export const MAX_FRAME_BYTES = 8 * 1024 * 1024;
 
 const SLAB_BYTES = 64 * 1024;
 /** Binary payloads of at least this size are written without copying; shorter ones are copied after the text. */
@@ -25,7 +25,7 @@ const PREAMBLE_SIZE = 5;
 
 export function fitsFrame(payload: Payload): boolean {
   // Reserve three bytes per UTF-16 code unit, the most that UTF-8 needs.
-  return maxPayloadSize(payload) <= MAX_FRAME || exactPayloadSize(payload) <= MAX_FRAME;
+  return maxPayloadSize(payload) <= MAX_FRAME_BYTES || exactPayloadSize(payload) <= MAX_FRAME_BYTES;
 }
 
 /** Lower bound on the content size in bytes. `maxPayloadSize` gives an upper bound and `exactPayloadSize` the exact size. */
@@ -76,7 +76,7 @@ export class FrameWriter {
   }
 
   /**
-   * Adds one frame. Returns false and adds nothing if the frame would exceed `MAX_FRAME`. The payload's bytes must not
+   * Adds one frame. Returns false and adds nothing if the frame would exceed `MAX_FRAME_BYTES`. The payload's bytes must not
    * be modified afterwards.
    */
   push(payload: Payload): boolean {
@@ -146,7 +146,7 @@ export class FrameAssembler {
     this.#isMalformed = isRaw;
   }
 
-  /** True if the stream is raw or a length exceeded `MAX_FRAME`. `push` then returns nothing; use `takeRemainder`. */
+  /** True if the stream is raw or a length exceeded `MAX_FRAME_BYTES`. `push` then returns nothing; use `takeRemainder`. */
   get malformed(): boolean {
     return this.#isMalformed;
   }
@@ -176,7 +176,7 @@ export class FrameAssembler {
     let needed = HEADER_SIZE;
     while (bytes.length - end >= HEADER_SIZE) {
       const length = bytes.readUInt32BE(end);
-      if (length > MAX_FRAME) {
+      if (length > MAX_FRAME_BYTES) {
         this.#isMalformed = true;
         break;
       }
@@ -232,8 +232,8 @@ function textEnd(run: Buffer, start: number, end: number): number {
   return Math.min(end, content + PREAMBLE_SIZE + run.readUInt32BE(content + 1));
 }
 
-/** Strips the binary data from complete frames given in pieces. Read the result with `frameWithoutBytes`. */
-export function withoutBytes(pieces: readonly Buffer[]): readonly Buffer[] {
+/** Strips the binary data from complete frames given in pieces. Read the result with `readStrippedFrame`. */
+export function stripBinaryData(pieces: readonly Buffer[]): readonly Buffer[] {
   const [first = EMPTY_BUFFER] = pieces;
   if (pieces.length <= 1) return frameTexts(first, 0);
   // Only the first frame spans several pieces. Avoid copying a large payload just to get its short text.
@@ -261,8 +261,8 @@ function frameTexts(run: Buffer, from: number): Buffer[] {
   return texts;
 }
 
-/** Parses a frame stripped by `withoutBytes`: its text, its original binary length and the next frame's offset. */
-export function frameWithoutBytes(
+/** Parses a frame stripped by `stripBinaryData`: its text, its original binary length and the next frame's offset. */
+export function readStrippedFrame(
   run: Buffer,
   start: number,
 ): { readonly text: string; readonly bytes: number | undefined; readonly next: number } {

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import type { Message } from '../../../systems/contract.ts';
 import { FrameWriter, type Payload } from './frames.ts';
-import { KeptMessages, decodeMessages } from './kept-messages.ts';
+import { MessageRecorder, decodeMessages } from './kept-messages.ts';
 import * as wire from './wire.ts';
 
 const encodeFrames = (...payloads: readonly Payload[]): Buffer => {
@@ -11,11 +11,11 @@ const encodeFrames = (...payloads: readonly Payload[]): Buffer => {
 };
 const splitIntoChunks = (run: Buffer, size: number): Buffer[] =>
   Array.from({ length: Math.ceil(run.length / size) }, (_, at) => run.subarray(at * size, (at + 1) * size));
-const takeMessages = (kept: KeptMessages): unknown[] =>
+const takeMessages = (kept: MessageRecorder): unknown[] =>
   [...decodeMessages(kept.take())].map(({ message }) => JSON.parse(message) as unknown);
 
 test('messages are recorded with their endpoints, delivery status and times, but handshakes are not', () => {
-  const kept = new KeptMessages();
+  const kept = new MessageRecorder();
   const [there, back, between] = [
     { from: 'clients', to: 'n1' },
     { from: 'n1', to: 'clients' },
@@ -52,7 +52,7 @@ test.each([1_000_000, 70_000, 6])(
       { f: 'none', bytes: new Uint8Array(0) },
       { f: 'long', text: 'x'.repeat(100_000) },
     ];
-    const kept = new KeptMessages();
+    const kept = new MessageRecorder();
     const link = kept.add({ from: 'n1', to: 'n2' });
     const [large, ...others] = bodies.map((body) => encodeFrames(wire.messageFrame(body)));
     // Pass the frames as the proxy does: only the first frame spans several buffers.
@@ -67,7 +67,7 @@ test.each([1_000_000, 70_000, 6])(
 );
 
 test('the message log keeps only the latest messages, up to its limit', () => {
-  const kept = new KeptMessages();
+  const kept = new MessageRecorder();
   const link = kept.add({ from: 'n1', to: 'n2' });
   const text = 'x'.repeat(100_000);
   for (let number = 0; number < 400; number++)

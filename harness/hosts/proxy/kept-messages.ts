@@ -4,7 +4,7 @@
  */
 import { CLIENTS, type Link } from '../../../nemesis/host.ts';
 import type { Fate, ObservedMessage } from '../host.ts';
-import { frameWithoutBytes, withoutBytes } from './frames.ts';
+import { readStrippedFrame, stripBinaryData } from './frames.ts';
 import { frameBody } from './wire.ts';
 
 /** Size of each of the two buffers, in bytes. When the newer one fills up, the older one is reused. */
@@ -17,7 +17,7 @@ const HEADER_SIZE = 4 + 2 + 2 + 8 + 8;
 const FATE_CODES: readonly Fate[] = ['ok', 'cut', 'lost', 'down'];
 
 /** Recorded messages as transferred from the proxy thread to the host thread. */
-export interface KeptBytes {
+export interface EncodedMessageLog {
   /** The two message buffers, the older one first. */
   readonly halves: readonly Uint8Array<ArrayBuffer>[];
   readonly links: readonly Link[];
@@ -38,7 +38,7 @@ interface MessageBuffer {
   end: number;
 }
 
-export class KeptMessages {
+export class MessageRecorder {
   readonly #links: Link[] = [];
   #olderBuffer: MessageBuffer = { bytes: Buffer.alloc(0), end: 0 };
   #newerBuffer: MessageBuffer = { bytes: Buffer.alloc(0), end: 0 };
@@ -53,7 +53,7 @@ export class KeptMessages {
    * times are `performance.now()` values.
    */
   record(link: number, fate: Fate, sent: number, at: number, frames: readonly Buffer[]): void {
-    const pieces = withoutBytes(frames);
+    const pieces = stripBinaryData(frames);
     let length = 0;
     for (const piece of pieces) length += piece.length;
     if (length === 0 || HEADER_SIZE + length > BUFFER_BYTES) return;
@@ -73,7 +73,7 @@ export class KeptMessages {
   }
 
   /** Returns all records for transfer to another thread, and resets the buffers. */
-  take(): KeptBytes {
+  take(): EncodedMessageLog {
     const halves = [this.#olderBuffer, this.#newerBuffer].map(({ bytes, end }) => bytes.subarray(0, end));
     this.#olderBuffer = { bytes: Buffer.alloc(0), end: 0 };
     this.#newerBuffer = { bytes: Buffer.alloc(0), end: 0 };
@@ -88,7 +88,11 @@ export class KeptMessages {
 }
 
 /** Yields the recorded messages in order of delivery or loss. */
-export function* decodeMessages({ halves, links, beginning: theirs }: KeptBytes): Generator<ObservedMessage> {
+export function* decodeMessages({
+  halves,
+  links,
+  beginning: theirs,
+}: EncodedMessageLog): Generator<ObservedMessage> {
   const shift = theirs - timeOrigin();
   for (const { buffer, byteOffset, length } of halves) {
     const half = Buffer.from(buffer, byteOffset, length);
@@ -98,7 +102,7 @@ export function* decodeMessages({ halves, links, beginning: theirs }: KeptBytes)
       const times = { sent: half.readDoubleLE(at + 8) + shift, at: half.readDoubleLE(at + 16) + shift };
       const end = at + HEADER_SIZE + half.readUInt32LE(at);
       for (at += HEADER_SIZE; at < end;) {
-        const { text, bytes, next } = frameWithoutBytes(half, at);
+        const { text, bytes, next } = readStrippedFrame(half, at);
         at = next;
         const said = frameBody(text);
         if (said === undefined) continue;

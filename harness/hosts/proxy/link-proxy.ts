@@ -10,13 +10,19 @@ import { builtModule } from '../../built.ts';
 import { connect, type Peer } from '../../rpc.ts';
 import type { ObservedMessage } from '../host.ts';
 import { decodeMessages } from './kept-messages.ts';
-import type { Entrance, ProxyApi, ProxyCommand, ProxyOptions, ProxyOwner } from './proxy-protocol.ts';
+import type {
+  LinkListenAddress,
+  ProxyApi,
+  ProxyCommand,
+  ProxyOptions,
+  ProxyOwner,
+} from './proxy-protocol.ts';
 
 export class LinkProxy {
   readonly #worker: Worker;
   readonly #peer: Peer<ProxyApi>;
   readonly #ready: Promise<void>;
-  #entrances: readonly Entrance[] | undefined;
+  #entrances: readonly LinkListenAddress[] | undefined;
 
   constructor(options: ProxyOptions, onForeignConnection: (node: NodeId) => void = () => {}) {
     this.#worker = new Worker(builtModule(import.meta.url, 'proxy-worker'), {

@@ -21,7 +21,7 @@ import { reset } from './reset.ts';
 /** Bytes to queue on a stalled link before reading stops. */
 const MAX_STALLED_BYTES = 256 * 1024;
 /** Bytes in flight on a slow link before reading stops. */
-const DELAYED_BYTES = 4 * 1024 * 1024;
+const MAX_DELAYED_BYTES = 4 * 1024 * 1024;
 
 type PipeItem = { readonly bytes: Buffer; readonly handshake: boolean } | 'end' | 'reset';
 
@@ -147,7 +147,7 @@ export class Pipe {
     if (this.#link.mode === 'discard') {
       if (this.#assembler.malformed) this.#resetConnection();
       else {
-        this.#link.recordFate('cut', now, now, [run]);
+        this.#link.recordOutcome('cut', now, now, [run]);
         if (!this.#sawHandshake) this.#queueItem(this.#itemFor(run.subarray(0, frameEnd(run, 0))), now);
       }
     } else if (this.#assembler.malformed) {
@@ -162,7 +162,7 @@ export class Pipe {
         const copies = isHandshake
           ? [{ due: this.#link.deliveryTime(now), heldBack: false }]
           : this.#link.scheduleDeliveries(now);
-        if (copies.length === 0) this.#link.recordFate('lost', now, now, [run.subarray(start, end)]);
+        if (copies.length === 0) this.#link.recordOutcome('lost', now, now, [run.subarray(start, end)]);
         for (const { due, heldBack } of copies) this.#queueItem(item, due, heldBack);
         start = end;
       }
@@ -236,7 +236,7 @@ export class Pipe {
   #write(pieces: readonly Buffer[], sent: number): void {
     const isUp = this.#sink?.writable === true;
     if (!this.#assembler.malformed)
-      this.#link.recordFate(isUp ? 'ok' : 'down', sent, performance.now(), pieces);
+      this.#link.recordOutcome(isUp ? 'ok' : 'down', sent, performance.now(), pieces);
     if (this.#sink === undefined || !isUp) return;
     for (const { length } of pieces) this.#link.delivered += length;
     // Do not wait for 'drain' if the kernel accepted everything at once.
@@ -247,7 +247,7 @@ export class Pipe {
     if (this.#assembler.malformed) return;
     const now = performance.now();
     for (const { item, sentAt } of this.#queue.slice(this.#head))
-      if (typeof item === 'object') this.#link.recordFate(fate, sentAt, now, [item.bytes]);
+      if (typeof item === 'object') this.#link.recordOutcome(fate, sentAt, now, [item.bytes]);
   }
 
   #discardQueue(): void {
@@ -280,7 +280,7 @@ export class Pipe {
       case 'open':
         return (
           !this.#isSinkFull &&
-          this.#queuedBytes < (this.#sink === undefined ? MAX_STALLED_BYTES : DELAYED_BYTES)
+          this.#queuedBytes < (this.#sink === undefined ? MAX_STALLED_BYTES : MAX_DELAYED_BYTES)
         );
     }
   }

@@ -66,7 +66,7 @@ export class ProxiedConnection {
   #recordRefused(): void {
     const said = this.#clientSocket.read() as Buffer | null;
     const now = performance.now();
-    if (said !== null) this.#link.recordFate('down', now, now, new FrameAssembler().pieces(said));
+    if (said !== null) this.#link.recordOutcome('down', now, now, new FrameAssembler().pieces(said));
   }
 
   #connect(address: Address): void {

@@ -2,7 +2,7 @@
 import type { CutMode, Endpoint, Link, LinkCounters, Shape } from '../../../nemesis/host.ts';
 import type { NodeId } from '../../../systems/contract.ts';
 import type { Address } from '../../../systems/program.ts';
-import type { KeptBytes } from './kept-messages.ts';
+import type { EncodedMessageLog } from './kept-messages.ts';
 
 export interface ProxyOptions {
   readonly nodes: readonly NodeId[];
@@ -39,7 +39,7 @@ export type ProxyCommand =
   | { readonly kind: 'began'; readonly node: NodeId; readonly pid: number };
 
 /** The proxy address that `from` connects to in order to reach `to`. */
-export interface Entrance {
+export interface LinkListenAddress {
   readonly from: Endpoint;
   readonly to: NodeId;
   readonly address: Address;
@@ -47,10 +47,10 @@ export interface Entrance {
 
 export interface ProxyApi {
   readonly calls: {
-    listen(): Promise<readonly Entrance[]>;
+    listen(): Promise<readonly LinkListenAddress[]>;
     /** Returns counters only for the command `counters`. */
     apply(command: ProxyCommand): readonly LinkCounters[];
-    takeMessages(): KeptBytes;
+    takeMessages(): EncodedMessageLog;
   };
 }
 

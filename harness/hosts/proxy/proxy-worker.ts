@@ -2,14 +2,14 @@
 import { parentPort, workerData } from 'node:worker_threads';
 import { connect } from '../../rpc.ts';
 import type { ProxyApi, ProxyOptions, ProxyOwner } from './proxy-protocol.ts';
-import { Switchboard } from './switchboard.ts';
+import { ProxyServer } from './switchboard.ts';
 
 if (parentPort === null) throw new Error('the proxy runs in a worker thread');
-const switchboard = new Switchboard(workerData as ProxyOptions, (node) => void host.emit('stranger', node));
+const proxyServer = new ProxyServer(workerData as ProxyOptions, (node) => void host.emit('stranger', node));
 const host = connect<ProxyOwner, ProxyApi>(parentPort, {
   calls: {
-    listen: () => switchboard.listen(),
-    apply: (command) => switchboard.execute(command),
-    takeMessages: () => switchboard.takeMessages(),
+    listen: () => proxyServer.listen(),
+    apply: (command) => proxyServer.execute(command),
+    takeMessages: () => proxyServer.takeMessages(),
   },
 });

@@ -6,7 +6,7 @@ import { existsSync, readFileSync } from 'node:fs';
 import type { Socket } from 'node:net';
 
 /** How long a reading is reused, in ms. An address pair may belong to another connection later. */
-const MAX_AGE = 1000;
+const MAX_SNAPSHOT_AGE_MS = 1000;
 /** Java dials IPv4 addresses from IPv6 sockets, which have `::ffff:` before each address. */
 const PROC_TABLES = [
   { file: '/proc/net/tcp', prefix: '' },
@@ -20,13 +20,13 @@ interface TableSnapshot {
 }
 
 export class SocketTable {
-  readonly #readings = new Map<string, TableSnapshot>();
+  readonly #snapshots = new Map<string, TableSnapshot>();
 
   /** Returns the other end as `/proc/PID/fd` names it, or undefined if its process has closed it. */
   peer(socket: Socket): string | undefined {
     return findSocketInode(socket, (file) => {
       const reading = { inodes: readInodes(file), time: performance.now() };
-      this.#readings.set(file, reading);
+      this.#snapshots.set(file, reading);
       return reading;
     });
   }
@@ -34,8 +34,10 @@ export class SocketTable {
   /** Like `peer`, but only consults recent readings, which may lack the connection. */
   recentPeer(socket: Socket): string | undefined {
     return findSocketInode(socket, (file) => {
-      const reading = this.#readings.get(file);
-      return reading !== undefined && performance.now() - reading.time < MAX_AGE ? reading : undefined;
+      const reading = this.#snapshots.get(file);
+      return reading !== undefined && performance.now() - reading.time < MAX_SNAPSHOT_AGE_MS
+        ? reading
+        : undefined;
     });
   }
 }

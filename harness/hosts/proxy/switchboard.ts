@@ -10,21 +10,21 @@ import type { NodeId } from '../../../systems/contract.ts';
 import { subSeed } from '../../../nemesis/random.ts';
 import type { Address } from '../../../systems/program.ts';
 import { DirectedLink } from './directed-link.ts';
-import { EntranceGuard } from './entrance-guard.ts';
+import { ConnectionAuthenticator } from './entrance-guard.ts';
 import { ConnectionOwners, FOREIGN_PEER } from './connection-owners.ts';
-import type { ProxyAddresses, Entrance, ProxyCommand, ProxyOptions } from './proxy-protocol.ts';
-import { KeptMessages, type KeptBytes } from './kept-messages.ts';
+import type { ProxyAddresses, LinkListenAddress, ProxyCommand, ProxyOptions } from './proxy-protocol.ts';
+import { MessageRecorder, type EncodedMessageLog } from './kept-messages.ts';
 import { ProxiedConnection } from './proxied-connection.ts';
 import { uniformRandom } from '../os/random.ts';
 
 /** Connections on one link at a time; further ones are closed. */
 const MAX_CONNECTIONS = 256;
 /** Maximum connections to a node's proxy address, which all links to that node share. */
-const MAX_ENTRANCE_CONNECTIONS = 2048;
+const MAX_CONNECTIONS_PER_LISTENER = 2048;
 /** Maximum stalled connects per link, whose initiators may be gone. Beyond this, the oldest is reset. */
 const MAX_STALLED_CONNECTS = 256;
 
-export class Switchboard {
+export class ProxyServer {
   readonly #nodes: readonly NodeId[];
   readonly #secret: string | undefined;
   readonly #proxyAddresses: ProxyAddresses | undefined;
@@ -34,7 +34,7 @@ export class Switchboard {
   readonly #addresses = new Map<NodeId, Address>();
   /** Stalled connects of each link. */
   readonly #stalledConnections = new Map<DirectedLink, Set<ProxiedConnection>>();
-  readonly #messages = new KeptMessages();
+  readonly #messages = new MessageRecorder();
 
   constructor(
     { nodes, seed, secret, proxyAddresses }: ProxyOptions,
@@ -66,12 +66,12 @@ export class Switchboard {
   }
 
   /** Returns the messages recorded so far and starts a new recording. */
-  takeMessages(): KeptBytes {
+  takeMessages(): EncodedMessageLog {
     return this.#messages.take();
   }
 
   /** Starts listening on every per-link entrance, or on every per-node proxy address. */
-  async listen(): Promise<readonly Entrance[]> {
+  async listen(): Promise<readonly LinkListenAddress[]> {
     if (this.#proxyAddresses !== undefined) {
       const { ports } = this.#proxyAddresses;
       await Promise.all(this.#nodes.flatMap((node) => ports.map((port) => this.#listenForNode(node, port))));
@@ -118,7 +118,7 @@ export class Switchboard {
     return link;
   }
 
-  async #listen(link: DirectedLink): Promise<Entrance> {
+  async #listen(link: DirectedLink): Promise<LinkListenAddress> {
     const pair = { link, reverse: this.#directedLink({ from: link.to, to: link.from }) };
     const enter = (near: Socket): void =>
       this.#admitConnection(
@@ -128,7 +128,7 @@ export class Switchboard {
     const guard =
       this.#secret === undefined
         ? undefined
-        : new EntranceGuard(this.#secret, () => this.#onForeignConnection(link.to as NodeId));
+        : new ConnectionAuthenticator(this.#secret, () => this.#onForeignConnection(link.to as NodeId));
     const server = createServer({ allowHalfOpen: true, noDelay: true }, (near) => {
       if (guard === undefined) enter(near);
       else guard.admit(near, () => enter(near));
@@ -158,7 +158,7 @@ export class Switchboard {
         link,
       );
     });
-    server.maxConnections = MAX_ENTRANCE_CONNECTIONS;
+    server.maxConnections = MAX_CONNECTIONS_PER_LISTENER;
     await listenAt(server, { host: proxy, port });
   }
 

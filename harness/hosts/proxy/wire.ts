@@ -13,7 +13,14 @@
  * never sent, and ends as `not-sent` instead of being indeterminate.
  */
 import { bytesOf, type Message } from '../../../systems/contract.ts';
-import { FrameAssembler, HEADER_SIZE, MAX_FRAME, frameEnd, splitPayload, type Payload } from './frames.ts';
+import {
+  FrameAssembler,
+  HEADER_SIZE,
+  MAX_FRAME_BYTES,
+  frameEnd,
+  splitPayload,
+  type Payload,
+} from './frames.ts';
 
 export type Frame =
   | { readonly kind: 'hello'; readonly from: string; readonly secret: string }
@@ -79,7 +86,7 @@ export class FrameReader {
       if (!onFrame(parse(parts.text, parts.bytes))) return;
       start = end;
     }
-    if (this.#assembler.malformed) throw new WireError(`a frame longer than ${MAX_FRAME} bytes`);
+    if (this.#assembler.malformed) throw new WireError(`a frame longer than ${MAX_FRAME_BYTES} bytes`);
   }
 }
 

@@ -8,14 +8,14 @@ import type { StdioOptions } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 
 /** File descriptor of that pipe in the sandbox's init process. */
-export const LIFELINE_FD = 3;
+export const PARENT_PIPE_FD = 3;
 
 /**
  * The init process. A separate shell, so that it still reacts when the command hangs. The background jobs that it
  * starts have no terminal and need none.
  */
-const INIT_SCRIPT = `"$@" ${LIFELINE_FD}<&- & main=$!
-(read -r _ <&${LIFELINE_FD}; kill -9 $main) >/dev/null 2>&1 & watch=$!
+const INIT_SCRIPT = `"$@" ${PARENT_PIPE_FD}<&- & main=$!
+(read -r _ <&${PARENT_PIPE_FD}; kill -9 $main) >/dev/null 2>&1 & watch=$!
 wait $main; code=$?
 kill -9 $watch
 exit $code`;

@@ -2,7 +2,7 @@ import { execa } from 'execa';
 import { describeFailure } from '../../words/failure-cause.ts';
 import { shellWord } from '../../words/shell-words.ts';
 import { elideMiddle } from '../../words/text.ts';
-import { killGroup, tether } from '../os/tether.ts';
+import { killGroup, killGroupOnParentExit } from '../os/tether.ts';
 import { sandboxEnvironment } from './enter.ts';
 
 export interface CommandOptions {
@@ -34,7 +34,7 @@ export async function runCommand(argv: readonly string[], options: CommandOption
     ...(input === undefined ? { stdin: 'ignore' as const } : { input }),
   });
   if (isTethered && command.pid !== undefined) {
-    const [leader, untether] = [command.pid, tether(command.pid)];
+    const [leader, untether] = [command.pid, killGroupOnParentExit(command.pid)];
     command.once('exit', () => {
       if (command.killed) killGroup(leader);
       untether();

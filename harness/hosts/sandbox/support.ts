@@ -24,11 +24,13 @@ export interface SandboxSupport {
   readonly hint: string;
 }
 
-const NEEDS_LINUX =
+const LINUX_REQUIRED_MESSAGE =
   'programs of this machine can be tested only on Linux; use `system.compose` or `system.image` with Docker, `system.at`, or a virtual machine';
 
 export function linuxAvailability(): Availability {
-  return process.platform === 'linux' ? { available: true } : { available: false, why: NEEDS_LINUX };
+  return process.platform === 'linux'
+    ? { available: true }
+    : { available: false, why: LINUX_REQUIRED_MESSAGE };
 }
 
 export async function sandboxAvailability(): Promise<Availability> {
@@ -85,7 +87,7 @@ function runInSandbox(
 
 /** Returns a hint based on the common reasons why namespaces are denied. */
 function hintFor(): string {
-  if (process.platform !== 'linux') return NEEDS_LINUX;
+  if (process.platform !== 'linux') return LINUX_REQUIRED_MESSAGE;
   const restricted = '/proc/sys/kernel/apparmor_restrict_unprivileged_userns';
   if (process.getuid?.() !== 0 && existsSync(restricted) && readFileSync(restricted, 'utf8').trim() === '1') {
     return 'sudo sysctl -w kernel.apparmor_restrict_unprivileged_userns=0, or run it as root';

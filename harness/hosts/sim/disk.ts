@@ -197,17 +197,17 @@ function makeDurable(file: SimFile, count: number): void {
   const operations = count === file.pending.length ? file.pending : file.pending.slice(0, count);
   file.pending = count === file.pending.length ? [] : file.pending.slice(count);
   file.durableCount += operations.length;
-  for (const operation of operations) file.durable = contentAfter(file.durable, operation);
+  for (const operation of operations) file.durable = applyOperation(file.durable, operation);
 }
 
 function contentOf({ durable, pending }: SimFile): Bytes | undefined {
   if (pending.length === 0) return durable;
   let content = durable && new Bytes(durable.copy());
-  for (const operation of pending) content = contentAfter(content, operation);
+  for (const operation of pending) content = applyOperation(content, operation);
   return content;
 }
 
-function contentAfter(content: Bytes | undefined, operation: Operation): Bytes | undefined {
+function applyOperation(content: Bytes | undefined, operation: Operation): Bytes | undefined {
   switch (operation.kind) {
     case 'append': {
       const longer = content ?? new Bytes();

@@ -5,9 +5,9 @@ import type { EventQueue } from './event-queue.ts';
 import type { VirtualTimeline } from './timeline.ts';
 
 /** The real event loop gets a turn this often, so that signals are handled; ms. Turns do not affect the order of events. */
-const TURN_MS = 100;
+const YIELD_INTERVAL_MS = 100;
 /** The real clock is read once in this many events. */
-const CLOCK_STRIDE = 8;
+const EVENTS_PER_CLOCK_READ = 8;
 
 /** Resolves or rejects as `work` does. Throws if no event is left, or if virtual time passes `limit` ms. */
 export async function driveSimulation<T>(
@@ -24,14 +24,14 @@ export async function driveSimulation<T>(
     if (performance.now() < nextTurn) await flushMicrotasks();
     else {
       await setImmediate();
-      nextTurn = performance.now() + TURN_MS;
+      nextTurn = performance.now() + YIELD_INTERVAL_MS;
     }
     if (end.reached) return work;
     for (let events = 1; ; events++) {
       if (!queue.step(limit))
         throw new Error(`the simulation did not end within ${limit / 1000} s of virtual time`);
-      if (timeline.takeSettled()) break;
-      if (events % CLOCK_STRIDE === 0 && performance.now() >= nextTurn) break;
+      if (timeline.consumeSettledFlag()) break;
+      if (events % EVENTS_PER_CLOCK_READ === 0 && performance.now() >= nextTurn) break;
     }
   }
 }

@@ -7,14 +7,14 @@ const MAX_IGNORED_CANCELLED = 32;
  * The numbers stored per heap entry: the time, a sequence number for ties, the event's index in `#events` (its *slot*),
  * and one unused.
  */
-const WIDTH = 4;
+const FIELDS_PER_ENTRY = 4;
 
 export class EventHeap {
   /**
    * Min-heap: entry i is no later than entries 2i + 1 and 2i + 2. Holds only numbers, because moving object references
    * incurs the garbage collector's write barrier.
    */
-  #heap = assignSlots(new Float64Array(WIDTH * 64), 0);
+  #heap = assignSlots(new Float64Array(FIELDS_PER_ENTRY * 64), 0);
   /** Offset just past the last entry. */
   #endOffset = 0;
   /** Events indexed by slot. The slots of entries past the end of the heap are free. */
@@ -42,7 +42,7 @@ export class EventHeap {
   takeEarliest(): SimEvent | undefined {
     while (this.#endOffset > 0) {
       const heap = this.#heap;
-      const last = (this.#endOffset -= WIDTH);
+      const last = (this.#endOffset -= FIELDS_PER_ENTRY);
       const free = heap[2]!;
       const event = this.#events[free]!;
       this.#events[free] = undefined;
@@ -62,7 +62,10 @@ export class EventHeap {
     this.#cancelledCount++;
     // Remove cancelled events once they make up half the heap. Most requests complete long before their timeout, and
     // thousands of cancelled timeouts would deepen the heap.
-    if (this.#cancelledCount > MAX_IGNORED_CANCELLED && 2 * WIDTH * this.#cancelledCount > this.#endOffset)
+    if (
+      this.#cancelledCount > MAX_IGNORED_CANCELLED &&
+      2 * FIELDS_PER_ENTRY * this.#cancelledCount > this.#endOffset
+    )
       this.#removeCancelled();
   }
 
@@ -71,11 +74,11 @@ export class EventHeap {
     const heap = this.#heap;
     const { time } = event;
     let at = this.#endOffset;
-    this.#endOffset += WIDTH;
+    this.#endOffset += FIELDS_PER_ENTRY;
     const slot = heap[at + 2]!;
     this.#events[slot] = event;
     while (at > 0) {
-      const parent = ((at - WIDTH) >>> 3) << 2; // half the offset, aligned to an entry
+      const parent = ((at - FIELDS_PER_ENTRY) >>> 3) << 2; // half the offset, aligned to an entry
       if (heap[parent]! < time || (heap[parent] === time && heap[parent + 1]! < sequence)) break;
       setHeapEntry(heap, at, heap[parent]!, heap[parent + 1]!, heap[parent + 2]!);
       at = parent;
@@ -88,10 +91,10 @@ export class EventHeap {
     const heap = this.#heap;
     const end = this.#endOffset;
     for (;;) {
-      let child = 2 * at + WIDTH;
+      let child = 2 * at + FIELDS_PER_ENTRY;
       if (child >= end) break;
       let earliest = heap[child]!;
-      const other = child + WIDTH;
+      const other = child + FIELDS_PER_ENTRY;
       if (other < end) {
         const time = heap[other]!;
         if (time < earliest || (time === earliest && heap[other + 1]! < heap[child + 1]!)) {
@@ -110,17 +113,17 @@ export class EventHeap {
   #removeCancelled(): void {
     const heap = this.#heap;
     let end = 0;
-    for (let at = 0; at < this.#endOffset; at += WIDTH) {
+    for (let at = 0; at < this.#endOffset; at += FIELDS_PER_ENTRY) {
       const slot = heap[at + 2]!;
       if (this.#events[slot]!.callback === undefined) continue;
       heap[at + 2] = heap[end + 2]!;
       setHeapEntry(heap, end, heap[at]!, heap[at + 1]!, slot);
-      end += WIDTH;
+      end += FIELDS_PER_ENTRY;
     }
-    for (let at = end; at < this.#endOffset; at += WIDTH) this.#events[heap[at + 2]!] = undefined;
+    for (let at = end; at < this.#endOffset; at += FIELDS_PER_ENTRY) this.#events[heap[at + 2]!] = undefined;
     this.#endOffset = end;
     this.#cancelledCount = 0;
-    for (let at = ((end >>> 3) << 2) - WIDTH; at >= 0; at -= WIDTH)
+    for (let at = ((end >>> 3) << 2) - FIELDS_PER_ENTRY; at >= 0; at -= FIELDS_PER_ENTRY)
       this.#siftDown(heap[at]!, heap[at + 1]!, heap[at + 2]!, at);
   }
 
@@ -139,6 +142,6 @@ function setHeapEntry(heap: Float64Array, at: number, time: number, sequence: nu
 
 /** Assigns a unique slot to each entry from offset `from` onwards. */
 function assignSlots(heap: Float64Array, from: number): Float64Array {
-  for (let at = from; at < heap.length; at += WIDTH) heap[at + 2] = at / WIDTH;
+  for (let at = from; at < heap.length; at += FIELDS_PER_ENTRY) heap[at + 2] = at / FIELDS_PER_ENTRY;
   return heap;
 }

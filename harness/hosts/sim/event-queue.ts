@@ -17,7 +17,7 @@ export class EventQueue {
   #listLength = 0;
   readonly #laterEvents = new EventHeap();
   /** Events due at or after this time go into the heap. */
-  #horizon = Infinity;
+  #heapCutoffTime = Infinity;
   #now = 0;
   #executedCount = 0;
   readonly #trace: ((line: string) => void) | undefined;
@@ -61,7 +61,7 @@ export class EventQueue {
   scheduleEvent(time: number, event: SimEvent): void {
     const due = time > this.#now ? time : this.#now;
     event.time = due;
-    if (due >= this.#horizon) {
+    if (due >= this.#heapCutoffTime) {
       this.#laterEvents.add(event);
       return;
     }
@@ -126,7 +126,7 @@ export class EventQueue {
       this.#remove(last);
       this.#laterEvents.addFirst(last);
     }
-    this.#horizon = this.#laterEvents.earliest;
+    this.#heapCutoffTime = this.#laterEvents.earliest;
   }
 
   /** Refills the empty list with the earliest events of the heap. */
@@ -137,7 +137,7 @@ export class EventQueue {
       insertBefore(event, this.#sentinel);
       this.#listLength++;
     }
-    this.#horizon = this.#laterEvents.earliest;
+    this.#heapCutoffTime = this.#laterEvents.earliest;
   }
 }
 

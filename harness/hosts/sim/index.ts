@@ -89,7 +89,7 @@ export class SimHost implements Host {
 
   constructor(options: SimOptions) {
     const { system, config, settings, seeds, trace, hasManualTimers } = options;
-    const nodes = options.nodes.map(asMemberName);
+    const nodes = options.nodes.map(internString);
     this.#options = options;
     this.nodes = nodes;
     this.queue = new EventQueue(trace);
@@ -291,7 +291,7 @@ export class SimHost implements Host {
 }
 
 /** Interns a string. V8 compares property names by address, but other strings character by character. */
-function asMemberName(text: string): string {
+function internString(text: string): string {
   return Object.keys({ [text]: 0 })[0]!;
 }
 

@@ -19,7 +19,7 @@ import { HEALTHY_SETTINGS, type NetworkSettings } from './settings.ts';
 const MAX_STALLED_BYTES = 64 * 1024 * 1024;
 const MAX_IN_TRANSIT = 100_000;
 /** Fraction of the latency range that the shortest link uses. The longest link uses the whole range. */
-const SHORTEST_LINK_SHARE = 0.2;
+const MIN_LATENCY_FRACTION = 0.2;
 /** Maximum extra delay of a reordered message, as a multiple of the maximum latency. */
 const REORDER_DELAY_FACTOR = 4;
 
@@ -52,7 +52,7 @@ export class LinkState implements Link {
   shape: Shape | undefined = undefined;
   /** Arrival time of the last in-order message. */
   lastArrivalTime = 0;
-  readonly held: MessageInFlight[] = [];
+  readonly heldMessages: MessageInFlight[] = [];
   heldBytes = 0;
   inFlightCount = 0;
   offered = 0;
@@ -64,7 +64,7 @@ export class LinkState implements Link {
     this.to = link.to;
     this.name = keyOf(link);
     this.draw = draw;
-    this.latencyFraction = SHORTEST_LINK_SHARE + (1 - SHORTEST_LINK_SHARE) * draw('length');
+    this.latencyFraction = MIN_LATENCY_FRACTION + (1 - MIN_LATENCY_FRACTION) * draw('length');
   }
 }
 
@@ -149,7 +149,7 @@ export class Network {
         return;
       }
       if (this.listener !== undefined) this.#stalledMessages.set(parcel, link);
-      link.held.push(parcel);
+      link.heldMessages.push(parcel);
       link.heldBytes += size;
       return;
     }
@@ -168,7 +168,7 @@ export class Network {
   heal(links: readonly Link[]): void {
     for (const link of this.#statesOf(links)) {
       link.cut = undefined;
-      const held = link.held.splice(0);
+      const held = link.heldMessages.splice(0);
       link.heldBytes = 0;
       // Resend the held messages in order, before any new message.
       for (const parcel of held) this.#dispatch(link, parcel, false);

@@ -41,7 +41,7 @@ const deliverRequest = (message: Message, { request, connection, nodeGeneration 
 const completeAsNotSent = (done: PendingRequest['done']): void => done({ kind: 'not-sent' });
 
 /** The array of pending requests is compacted once this many finished entries have accumulated at its start. */
-const COMPACT_AFTER = 1024;
+const COMPACTION_THRESHOLD = 1024;
 
 export class Requests {
   readonly #queue: EventQueue;
@@ -165,7 +165,7 @@ export class Requests {
       this.#openRequests[this.#finishedCount] === undefined
     )
       this.#finishedCount++;
-    if (this.#finishedCount > COMPACT_AFTER) {
+    if (this.#finishedCount > COMPACTION_THRESHOLD) {
       this.#openRequests = this.#openRequests.slice(this.#finishedCount);
       this.#firstRequestId += this.#finishedCount;
       this.#finishedCount = 0;

@@ -15,12 +15,12 @@ export interface Serialised {
 export const CLOSE_MESSAGE: Serialised = { json: null, size: 0 };
 
 /** Running size of the message being copied, and the helpers that the recompiled `copyObject` needs. */
-const copying = { size: 0, copyOf, copyList, put };
+const copyContext = { size: 0, copyOf, copyList, put };
 
 export function serialise(message: Message): Serialised {
-  copying.size = 0;
+  copyContext.size = 0;
   const json = copyOf(message, true) ?? null;
-  return { json, size: copying.size };
+  return { json, size: copyContext.size };
 }
 
 /**
@@ -30,14 +30,14 @@ export function serialise(message: Message): Serialised {
 function copyOf(value: unknown, isMessage = false): Json | undefined {
   switch (typeof value) {
     case 'string':
-      copying.size += value.length + 2;
+      copyContext.size += value.length + 2;
       return value;
     case 'number':
-      copying.size += 4;
+      copyContext.size += 4;
       if (!Number.isFinite(value)) return null;
       return value === 0 ? 0 : value; // JSON turns -0 into 0
     case 'boolean':
-      copying.size += 5;
+      copyContext.size += 5;
       return value;
     case 'object':
       break;
@@ -45,10 +45,10 @@ function copyOf(value: unknown, isMessage = false): Json | undefined {
       return undefined;
   }
   if (value === null) {
-    copying.size += 4;
+    copyContext.size += 4;
     return null;
   }
-  return Array.isArray(value) ? copyList(value) : copierOf(value)(value, isMessage, copying);
+  return Array.isArray(value) ? copyList(value) : copierOf(value)(value, isMessage, copyContext);
 }
 
 /**
@@ -65,11 +65,11 @@ function copyList(list: readonly unknown[]): Json {
     else if (typeof inner === 'number' && inner - inner === 0 && inner !== 0) size += 4;
     else copy[at] = (Array.isArray(inner) ? copyList(inner) : copyOf(inner)) ?? null;
   }
-  copying.size += size;
+  copyContext.size += size;
   return copy;
 }
 
-function copyObject(value: object, isMessage: boolean, to: typeof copying): Json {
+function copyObject(value: object, isMessage: boolean, to: typeof copyContext): Json {
   const copy = { ...value } as { [key: string]: Json };
   let size = 2;
   for (const key in copy) {

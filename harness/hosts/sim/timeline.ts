@@ -50,7 +50,7 @@ export class VirtualTimeline implements Timeline {
   }
 
   /** Returns whether a promise has settled since the previous call. */
-  takeSettled(): boolean {
+  consumeSettledFlag(): boolean {
     const is = this.#isSettled;
     this.#isSettled = false;
     return is;

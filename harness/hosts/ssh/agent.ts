@@ -9,7 +9,7 @@ import { agentScript, BASE_FOLDER, HELPER_TAG, LEASE_SECONDS, tagShellCommand } 
 import { Session, type Destination } from './session.ts';
 
 /** In ms. */
-const BEAT_INTERVAL = 500;
+const HEARTBEAT_INTERVAL_MS = 500;
 const CLOSE_TIMEOUT = 30_000;
 
 export interface CommandReply {
@@ -44,10 +44,10 @@ export class Agent {
   readonly #sessions = new Set<Session>();
   readonly #pending = new Map<number, PendingCall>();
   readonly #heartbeat: NodeJS.Timeout;
-  #requests = 0;
-  #unansweredBeats = 0;
+  #requestCount = 0;
+  #unansweredHeartbeats = 0;
   /** Why no more requests are possible. */
-  #ended: Error | undefined;
+  #endReason: Error | undefined;
 
   private constructor(control: Session, options: AgentOptions) {
     this.name = options.destination.name;
@@ -57,7 +57,7 @@ export class Agent {
     this.#control = control;
     createInterface({ input: control.output }).on('line', (line) => this.#receive(line));
     void control.closed.then((reason) => this.giveUp(reason ?? 'the shell exited'));
-    this.#heartbeat = setInterval(() => this.#sendHeartbeat(), BEAT_INTERVAL);
+    this.#heartbeat = setInterval(() => this.#sendHeartbeat(), HEARTBEAT_INTERVAL_MS);
   }
 
   static async connect(options: AgentOptions): Promise<Agent> {
@@ -66,7 +66,7 @@ export class Agent {
   }
 
   get isConnected(): boolean {
-    return this.#ended === undefined;
+    return this.#endReason === undefined;
   }
 
   /** Runs a script, which can use the agent's functions. Rejects only if the connection is lost. */
@@ -97,13 +97,13 @@ export class Agent {
     const session = await Session.open(this.#options.destination, setup, script);
     this.#sessions.add(session);
     void session.closed.then(() => this.#sessions.delete(session));
-    if (this.#ended !== undefined) session.kill();
+    if (this.#endReason !== undefined) session.kill();
     return session;
   }
 
   /** Gives up the machine, and reports the reason. */
   giveUp(reason: string): void {
-    if (this.#ended !== undefined) return;
+    if (this.#endReason !== undefined) return;
     const message = `lost the connection to ${this.name}: ${reason}`;
     this.#options.onLost(message);
     this.#failPending(new Error(message));
@@ -119,7 +119,7 @@ export class Agent {
   }
 
   #failPending(error: Error): void {
-    this.#ended ??= error;
+    this.#endReason ??= error;
     clearInterval(this.#heartbeat);
     for (const { reject } of this.#pending.values()) reject(error);
     this.#pending.clear();
@@ -131,21 +131,21 @@ export class Agent {
 
   /** Counts heartbeats instead of time, so that a stall of this process is not blamed on the machine. */
   #sendHeartbeat(): void {
-    if (++this.#unansweredBeats * BEAT_INTERVAL > LEASE_SECONDS * 1000)
+    if (++this.#unansweredHeartbeats * HEARTBEAT_INTERVAL_MS > LEASE_SECONDS * 1000)
       this.giveUp(`no response for ${LEASE_SECONDS} s`);
     else this.#control.input.write('beat\n');
   }
 
   #send(commandFor: (id: number) => string, onPid?: (pid: number) => void): Promise<CommandReply> {
-    if (this.#ended !== undefined) return Promise.reject(this.#ended);
-    const id = ++this.#requests;
+    if (this.#endReason !== undefined) return Promise.reject(this.#endReason);
+    const id = ++this.#requestCount;
     this.#control.input.write(`${commandFor(id)}\n`);
     return new Promise((resolve, reject) => this.#pending.set(id, { parts: {}, onPid, resolve, reject }));
   }
 
   #receive(line: string): void {
     const [id, kind = '', text = ''] = line.split(' ');
-    if (kind === 'beat') this.#unansweredBeats = 0;
+    if (kind === 'beat') this.#unansweredHeartbeats = 0;
     const pending = this.#pending.get(Number(id));
     if (pending === undefined) return;
     const { parts } = pending;

@@ -12,7 +12,7 @@ import { RemoteProcesses } from './remote-processes.ts';
 import { FollowedFile } from './transfer.ts';
 
 /** The exit status of `timeout` after it has killed its command. */
-const TIMED_OUT = 137;
+const TIMEOUT_EXIT_STATUS = 137;
 
 export interface RemoteNodeOptions {
   readonly agent: Agent;
@@ -37,7 +37,7 @@ export function createRemoteSandbox({ agent, isRoot, translate }: RemoteNodeOpti
         `cd ${quoted(cwd)} && exec timeout -s KILL ${timeout / 1000} ${commandLine({ argv, env })}`,
       );
       if (status === 0) return stdout;
-      const isLate = status === TIMED_OUT && timeout > 0 && performance.now() - began >= timeout;
+      const isLate = status === TIMEOUT_EXIT_STATUS && timeout > 0 && performance.now() - began >= timeout;
       const how = isLate ? `timed out after ${timeout / 1000} s` : `exited with code ${status}`;
       const command = elideMiddle(shownAs.map(shellWord).join(' '));
       throw new Error(

@@ -3,7 +3,7 @@ import { execa } from 'execa';
 import { appendFileSync } from 'node:fs';
 import { withTimeout } from '../../../systems/programs/wire/within.ts';
 import { shellWord } from '../../words/shell-words.ts';
-import { MAX_OUTPUT } from '../os/output-limit.ts';
+import { MAX_OUTPUT_BYTES } from '../os/output-limit.ts';
 import type { Agent } from './agent.ts';
 
 /** How long to wait for the rest of a program's output after the program has ended, in ms. */
@@ -87,7 +87,7 @@ export class FollowedFile {
     appendFileSync(local, chunk);
     this.#receivedBytes += chunk.length;
     this.#onData?.();
-    if (this.#receivedBytes - this.#freedBytes < MAX_OUTPUT) return;
+    if (this.#receivedBytes - this.#freedBytes < MAX_OUTPUT_BYTES) return;
     this.#freedBytes = this.#receivedBytes;
     this.#agent.request(`fallocate --punch-hole -l ${this.#freedBytes} ${this.#name}`).catch(() => undefined);
   }

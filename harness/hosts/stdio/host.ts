@@ -27,9 +27,9 @@ import type { NetworkSettings } from './settings.ts';
 import { buildTopology, type TopologyName } from './topologies.ts';
 
 /** The timeout for `init` in ms, generous because interpreters start slowly on a busy machine. */
-const INIT_LIMIT = 30_000;
+const INIT_TIMEOUT_MS = 30_000;
 /** The timeout for `topology` in ms. A node that ignores it still runs. */
-const TOPOLOGY_LIMIT = 5000;
+const TOPOLOGY_TIMEOUT_MS = 5000;
 
 export interface StdioHostOptions extends Pick<
   HostOptions,
@@ -74,7 +74,7 @@ class StdioHost implements Host {
   /** Why each node exited since its last start. */
   readonly #failures = new Map<NodeId, string>();
   /** Callbacks that stop waiting for a node's response to `init` or `topology`. */
-  readonly #greetingWaiters = new Map<NodeId, () => void>();
+  readonly #handshakeWaiters = new Map<NodeId, () => void>();
   /** Nodes that are starting. Their messages bypass lockstep, because a start takes real time. */
   readonly #startingNodes = new Set<NodeId>();
   #isUp = false;
@@ -274,12 +274,12 @@ class StdioHost implements Host {
   /** Resolves when the node has answered `init`. */
   async #sendInit(id: NodeId): Promise<void> {
     const body = { type: 'init', node_id: id, node_ids: this.nodes };
-    const answer = await this.#awaitResponse(id, body, INIT_LIMIT);
+    const answer = await this.#awaitResponse(id, body, INIT_TIMEOUT_MS);
     if (answer?.['type'] === 'init_ok' || this.#options.signal?.aborted === true) return;
     this.#checkAlive(id);
     const how =
       answer === undefined
-        ? `did not answer \`init\` within ${INIT_LIMIT / 1000} s (is stdout flushed after each message?)`
+        ? `did not answer \`init\` within ${INIT_TIMEOUT_MS / 1000} s (is stdout flushed after each message?)`
         : `answered \`init\` with ${jsonText(answer)}, not with {"type":"init_ok",…}`;
     throw new SetupError(describeFailure(`${id} ${how}`, this.#node(id).recentLines));
   }
@@ -294,7 +294,7 @@ class StdioHost implements Host {
     const { topology: name } = this.#options;
     if (name === undefined) return;
     const body = { type: 'topology', topology: buildTopology(name, this.nodes) };
-    const answer = await this.#awaitResponse(id, body, TOPOLOGY_LIMIT);
+    const answer = await this.#awaitResponse(id, body, TOPOLOGY_TIMEOUT_MS);
     if (answer === undefined && this.#node(id).state === 'up' && this.#options.signal?.aborted !== true)
       this.#reportProblem(id, 'topology', 'it did not answer `topology`');
   }
@@ -310,7 +310,7 @@ class StdioHost implements Host {
         resolve(response);
       };
       signal?.addEventListener('abort', abort);
-      this.#greetingWaiters.set(node, finish);
+      this.#handshakeWaiters.set(node, finish);
       this.#setupClient(node, body, timeout, (answer) =>
         finish(answer.kind === 'reply' ? (answer.body as MessageBody) : undefined),
       );
@@ -338,7 +338,7 @@ class StdioHost implements Host {
   #onEnded(node: NodeId, reason: string): void {
     this.#failures.set(node, reason);
     this.#labRpc?.onExit(node);
-    this.#greetingWaiters.get(node)?.();
+    this.#handshakeWaiters.get(node)?.();
     if (this.#isUp) this.#options.onEvent({ node, state: 'exited', reason });
   }
 

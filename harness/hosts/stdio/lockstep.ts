@@ -96,7 +96,7 @@ export class Lockstep {
       if (!this.queue.step(limit))
         throw new Error(`the run did not end within ${limit / 1000} s of virtual time`);
       if (ahead < -MAX_LAG_MS)
-        while (!this.timeline.takeSettled() && this.#timeUntilDue < 0 && this.queue.step(limit));
+        while (!this.timeline.consumeSettledFlag() && this.#timeUntilDue < 0 && this.queue.step(limit));
     }
   }
 

@@ -64,7 +64,7 @@ export class Network {
   readonly #inFlight = new EventQueue();
   #settings: NetworkSettings;
   #timer: NodeJS.Timeout | undefined;
-  #wakesAt = Infinity;
+  #timerDeadline = Infinity;
 
   constructor(options: NetworkOptions) {
     this.#options = options;
@@ -174,16 +174,16 @@ export class Network {
 
   #scheduleArrival(time: number, arrive: () => void): void {
     this.#inFlight.scheduleAt(time, '', arrive);
-    if (time < this.#wakesAt) this.#wakeAt(time);
+    if (time < this.#timerDeadline) this.#wakeAt(time);
   }
 
   #wakeAt(time: number): void {
     const { now } = this.#options;
-    this.#wakesAt = time;
+    this.#timerDeadline = time;
     clearTimeout(this.#timer);
     this.#timer = setTimeout(
       () => {
-        this.#wakesAt = Infinity;
+        this.#timerDeadline = Infinity;
         while (this.#inFlight.step(now()));
         const { next } = this.#inFlight;
         if (next !== undefined) this.#wakeAt(next);

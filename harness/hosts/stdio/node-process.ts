@@ -4,7 +4,7 @@ import { appendFileSync, closeSync, fstatSync, linkSync, openSync, symlinkSync }
 import { basename } from 'node:path';
 import type { NodeId } from '../../../systems/contract.ts';
 import type { Command } from '../../../systems/program.ts';
-import { TIMED_OUTPUT } from '../log-files.ts';
+import { TIMESTAMPED_OUTPUT_FILE } from '../log-files.ts';
 import { describeFailure } from '../../words/failure-cause.ts';
 import { sandboxEnvironment } from '../sandbox/enter.ts';
 import { OutputLog } from '../os/output-log.ts';
@@ -61,7 +61,7 @@ export class NodeProcess {
     this.#file = `${logs}/output.log`;
     const fd = openSync(this.#file, 'a');
     if (incarnation === 0) linkLog(this.#file, `${logs}/node.log`);
-    const log = { from: fstatSync(fd).size, log: `${logs}/${TIMED_OUTPUT}`, incarnation, now };
+    const log = { from: fstatSync(fd).size, log: `${logs}/${TIMESTAMPED_OUTPUT_FILE}`, incarnation, now };
     const [program = '', ...args] = command.argv;
     const child = spawn(program, args, {
       cwd,

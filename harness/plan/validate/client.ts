@@ -2,7 +2,7 @@
 import { validateHeaderName, validateHeaderValue } from 'node:http';
 import { statusCodesOf } from '../../programs/clients/http-response.ts';
 import { FUNCTIONS } from '../../programs/fields.ts';
-import { REQUEST_WORDS } from '../../programs/template-vars.ts';
+import { REQUEST_PLACEHOLDERS } from '../../programs/template-vars.ts';
 import { ownProperty, inBackticks, type Diagnostic, type Path } from '../../fields/diagnostic.ts';
 import { checkPlaceholders, entriesOf } from '../placeholders.ts';
 import { dialectOf } from '../../programs/sql-client.ts';
@@ -110,7 +110,7 @@ function checkRequest(path: Path, request: unknown): Diagnostic[] {
     return [{ path, at: 'value', message: 'expected a request, such as `{ do: POST /{key}, ok: 200 }`' }];
   const mistakes = [
     ...['do', 'body', 'json', 'headers'].flatMap((field) =>
-      checkPlaceholders([...path, field], ownProperty(request, field), REQUEST_WORDS),
+      checkPlaceholders([...path, field], ownProperty(request, field), REQUEST_PLACEHOLDERS),
     ),
     ...checkRequestLine([...path, 'do'], ownProperty(request, 'do')),
     ...checkHeaders([...path, 'headers'], ownProperty(request, 'headers')),

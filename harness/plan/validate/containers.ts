@@ -10,7 +10,7 @@ import { entryOfSystem } from '../program.ts';
 
 /** Fields that apply only to nodes that run a local executable instead of an image. */
 const EXECUTABLE_ONLY_FIELDS = ['program', 'bin', 'version', 'ports'];
-const FROM_COMPOSE = ['command', 'processes', 'image'];
+const COMPOSE_DEFINED_FIELDS = ['command', 'processes', 'image'];
 
 const diagnosticAt = (path: Path, message: string, hint: string): Diagnostic => ({
   path,
@@ -49,7 +49,7 @@ export function checkContainers(
   const diagnostics = isComposed
     ? refuse(
         parts,
-        FROM_COMPOSE,
+        COMPOSE_DEFINED_FIELDS,
         'cannot be combined with `compose`',
         'change the service in an override file',
       )

@@ -7,10 +7,14 @@ import { parseDuration } from '../../fields/units.ts';
 
 const DEFAULT_OP_TIMEOUT = 1000;
 
-export function checkEffect(data: unknown, system: SystemEntry, workload: WorkloadEntry): Diagnostic[] {
+export function checkSettingsTakeEffect(
+  data: unknown,
+  system: SystemEntry,
+  workload: WorkloadEntry,
+): Diagnostic[] {
   const operations = invokedOperations(ownProperty(data, 'workload'), workload);
   return [
-    ...checkObject(ownProperty(data, 'workload'), system, workload, operations),
+    ...checkObjectTypeSupport(ownProperty(data, 'workload'), system, workload, operations),
     ...checkOptions(data, system, operations),
     ...checkOpenAhead(ownProperty(data, 'workload'), workload),
   ];
@@ -23,7 +27,7 @@ function checkOpenAhead(given: unknown, { object }: WorkloadEntry): Diagnostic[]
 }
 
 /** Checks that the client supports the workload's object type, which determines the meaning of `add` and `read`. */
-function checkObject(
+function checkObjectTypeSupport(
   given: unknown,
   { objects = {}, operations: offered }: SystemEntry,
   { object, needs }: WorkloadEntry,

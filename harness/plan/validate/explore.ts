@@ -33,7 +33,7 @@ export function checkExplore(
     ...(system ? checkOptions(ownProperty(explore, 'options'), system, checkOption) : []),
     ...(workload ? checkOps(ownProperty(explore, 'ops'), workload) : []),
     ...checkFaults(ownProperty(explore, 'faults'), exploredHost(data, system, catalogue), catalogue),
-    ...(system ? checkFinds(ownProperty(explore, 'finds'), system) : []),
+    ...(system ? checkExpectedBugs(ownProperty(explore, 'finds'), system) : []),
     ...(system ? checkActions(ownProperty(explore, 'actions'), system) : []),
     ...(system ? checkMarks(['explore', 'triggers'], ownProperty(explore, 'triggers'), system) : []),
     ...(system
@@ -143,7 +143,7 @@ function checkFaults(named: unknown, name: string, { hosts }: Catalogue): Diagno
   });
 }
 
-function checkFinds(finds: unknown, { bugs }: SystemEntry): Diagnostic[] {
+function checkExpectedBugs(finds: unknown, { bugs }: SystemEntry): Diagnostic[] {
   if (!Array.isArray(finds)) return [];
   return finds.flatMap((bug: unknown, index) =>
     typeof bug !== 'string' || bug === '' || lookup(bugs, bug) !== undefined

@@ -11,7 +11,7 @@ import { checkAttached } from './attached.ts';
 import { checkChecks, checkLevels, checkOptionsOfChecks } from './checks.ts';
 import { checkContainers } from './containers.ts';
 import { checkCpus } from './cpus.ts';
-import { checkEffect } from './effect.ts';
+import { checkSettingsTakeEffect } from './effect.ts';
 import { checkExplore } from './explore.ts';
 import { checkHasDisks } from './moments.ts';
 import { checkNemesis, nemesisContextOf } from './nemesis.ts';
@@ -64,7 +64,7 @@ export function checkSemantics(data: unknown, catalogue: Catalogue): Diagnostic[
       : []),
     ...(knownWorkload ? checkChecks(ownProperty(data, 'checks'), workload, knownWorkload, knownSystem) : []),
     ...(knownSystem && knownWorkload && !catalogue.isForReading
-      ? checkEffect(data, knownSystem, knownWorkload)
+      ? checkSettingsTakeEffect(data, knownSystem, knownWorkload)
       : []),
     ...checkLevels(data),
     ...checkOptionsOfChecks(data, knownWorkload),

@@ -13,7 +13,7 @@ import {
   type Path,
 } from '../../fields/diagnostic.ts';
 import type { Topology } from '../../fields/topology.ts';
-import { DESCRIBED_NODES } from '../../programs/described.ts';
+import { NODE_COUNT_LIMITS } from '../../programs/described.ts';
 import { describesProgram } from '../../programs/fields.ts';
 import { rawTopology } from '../node-names.ts';
 import { entriesOf } from '../placeholders.ts';
@@ -107,12 +107,12 @@ function checkNamedKind(name: string, kind: unknown, { shape }: SystemEntry): Di
 function checkTotals(system: unknown, { nodes, kinds }: Topology): Diagnostic[] {
   const [first] = Object.keys(kinds);
   if (first === undefined) return [];
-  if (nodes.length > DESCRIBED_NODES.max)
+  if (nodes.length > NODE_COUNT_LIMITS.max)
     return [
       {
         path: KINDS,
         at: 'name',
-        message: `the kinds have ${nodes.length} nodes; the limit is ${DESCRIBED_NODES.max}`,
+        message: `the kinds have ${nodes.length} nodes; the limit is ${NODE_COUNT_LIMITS.max}`,
       },
     ];
   return ['nodes', 'names']

@@ -10,8 +10,8 @@ import { plural } from '../../words/text.ts';
 import { rawTopology } from '../node-names.ts';
 import { entriesOf } from '../placeholders.ts';
 
-const ONLY_WITH_MACHINES = ['ssh', 'upload', 'download'];
-const NOT_WITH_MACHINES = ['at', 'protocol', 'compose', 'image'];
+const FIELDS_REQUIRING_MACHINES = ['ssh', 'upload', 'download'];
+const FIELDS_CONFLICTING_WITH_MACHINES = ['at', 'protocol', 'compose', 'image'];
 const MACHINES_PATH = ['system', 'machines'];
 
 /** `isForReading` skips the checks of local files, which the reader of a recorded run may not have. */
@@ -32,7 +32,7 @@ export function checkMachines(
       }));
   if (machines === undefined)
     return misplaced(
-      ONLY_WITH_MACHINES,
+      FIELDS_REQUIRING_MACHINES,
       'applies only to other machines',
       'add `machines`, or remove this field',
     );
@@ -42,7 +42,11 @@ export function checkMachines(
       { path: MACHINES_PATH, at: 'value', message: `cannot read the file ${inBackticks(machines)}`, hint },
     ];
   }
-  const conflicts = misplaced(NOT_WITH_MACHINES, 'cannot be combined with `machines`', 'keep one of them');
+  const conflicts = misplaced(
+    FIELDS_CONFLICTING_WITH_MACHINES,
+    'cannot be combined with `machines`',
+    'keep one of them',
+  );
   if (conflicts.length > 0 || !Array.isArray(machines)) return conflicts;
   const names = machines.map((machine: unknown) => ownProperty(machine, 'ssh') ?? machine);
   const nodes = rawTopology(system, known)?.nodes.length ?? 0;

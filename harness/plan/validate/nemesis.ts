@@ -14,7 +14,7 @@ import {
   type Diagnostic,
   type Path,
 } from '../../fields/diagnostic.ts';
-import { candidatesOf, checkAmong, checkTarget, type TargetContext } from './targets.ts';
+import { candidatesOf, checkAmongField, checkTarget, type TargetContext } from './targets.ts';
 import { hostOf } from '../host-of.ts';
 import { rawTopology } from '../node-names.ts';
 import { correctedFaultName } from '../shape.ts';
@@ -55,7 +55,7 @@ export function checkEntries(
     return [
       ...checkHostSupport(path, fault, entry, setting),
       ...(lookup(faultDefinitions, fault)?.validate(entry, validationContextOf(path, entry, setting)) ?? []),
-      ...checkAmong(path, fault, entry, setting),
+      ...checkAmongField(path, fault, entry, setting),
       // Do not validate the target of a `stall` against the nodes, because it names clients.
       ...(fault === 'stall' ? [] : checkTarget(path, fault, entry, setting)),
       ...checkMoment(path, entry, setting),

@@ -17,7 +17,7 @@ export function checkProbe(path: Path, probe: unknown): Diagnostic[] {
   if (!isMapping(probe)) return [];
   const ways = PROBE_TYPES.filter((way) => ownProperty(probe, way) !== undefined);
   if (ways.length === 1)
-    return [...checkRequest(path, probe), ...requireCompanion(path, probe, 'port', ['send'])];
+    return [...checkRequest(path, probe), ...requireCompanionField(path, probe, 'port', ['send'])];
   const message =
     ways.length === 0
       ? 'missing `http`, `command` or `send`'
@@ -43,7 +43,7 @@ export function checkAction(path: Path, action: unknown, hasSqlClient: boolean):
 export function checkReady(path: Path, ready: unknown): Diagnostic[] {
   return [
     ...checkRequest(path, ready),
-    ...requireCompanion(path, ready, 'match', PROBE_TYPES),
+    ...requireCompanionField(path, ready, 'match', PROBE_TYPES),
     ...checkPattern([...path, 'log'], ownProperty(ready, 'log')),
   ];
 }
@@ -54,15 +54,15 @@ export function checkStatus(path: Path, status: unknown): Diagnostic[] {
     log !== undefined && PROBE_TYPES.every((way) => ownProperty(status, way) === undefined);
   return [
     ...(isOnlyPrinted
-      ? ['match', 'body', 'port'].flatMap((field) => requireCompanion(path, status, field, PROBE_TYPES))
+      ? ['match', 'body', 'port'].flatMap((field) => requireCompanionField(path, status, field, PROBE_TYPES))
       : checkProbe(path, status)),
     ...(Array.isArray(log)
       ? log.flatMap((pattern: unknown, index) => checkPattern([...path, 'log', index], pattern))
       : checkPattern([...path, 'log'], log)),
-    ...requireCompanion(path, status, 'roles', ['role', 'match', 'log']),
-    ...requireCompanion(path, status, 'id', ['leads', 'match', 'log']),
+    ...requireCompanionField(path, status, 'roles', ['role', 'match', 'log']),
+    ...requireCompanionField(path, status, 'id', ['leads', 'match', 'log']),
     ...['commitTerm', 'commitHash'].flatMap((field) =>
-      requireCompanion(path, status, field, ['commit', 'match', 'log']),
+      requireCompanionField(path, status, field, ['commit', 'match', 'log']),
     ),
   ];
 }
@@ -72,13 +72,13 @@ function checkRequest(path: Path, probe: unknown): Diagnostic[] {
   return [
     ...checkRequestLine([...path, 'http'], ownProperty(probe, 'http')),
     ...checkPattern([...path, 'match'], ownProperty(probe, 'match')),
-    ...requireCompanion(path, probe, 'body', ['http']),
+    ...requireCompanionField(path, probe, 'body', ['http']),
     ...(lacksPort ? [missingField([...path, 'port'], 'the port to send the text to')] : []),
   ];
 }
 
 /** Reports `field` if none of `others` accompanies it. */
-function requireCompanion(
+function requireCompanionField(
   path: Path,
   probe: unknown,
   field: string,

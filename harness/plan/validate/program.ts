@@ -1,5 +1,5 @@
 /** Validates the fields that describe or extend an external program, including their `{placeholders}`. */
-import { NODE_WORDS } from '../../programs/template-vars.ts';
+import { NODE_PLACEHOLDERS } from '../../programs/template-vars.ts';
 import { definesClient, describesProgram, programFields } from '../../programs/fields.ts';
 import type { SystemEntry } from '../../fields/catalogue.ts';
 import { checkClient } from './client.ts';
@@ -35,7 +35,7 @@ export function checkProgram(system: unknown, known: SystemEntry | undefined): D
   const isDescribed = describesProgram(system);
   const client = ownProperty(system, 'client');
   const lists = entriesOf(ownProperty(system, 'lists'));
-  const words = [...NODE_WORDS, ...lists.map(([name]) => name)];
+  const words = [...NODE_PLACEHOLDERS, ...lists.map(([name]) => name)];
   const hasSql =
     ownProperty(client, 'sql') !== undefined || (known.dialect !== undefined && !definesClient(client));
   return [
@@ -56,7 +56,7 @@ export function checkProgram(system: unknown, known: SystemEntry | undefined): D
     ...checkInvariants(system, known),
     ...checkEndpoints(system, known),
     ...lists.flatMap(([name, list]) =>
-      checkPlaceholders(['system', 'lists', name, 'each'], ownProperty(list, 'each'), NODE_WORDS),
+      checkPlaceholders(['system', 'lists', name, 'each'], ownProperty(list, 'each'), NODE_PLACEHOLDERS),
     ),
     ...entriesOf(ownProperty(system, 'marks')).flatMap(([mark, pattern]) =>
       checkPattern(['system', 'marks', mark], pattern),

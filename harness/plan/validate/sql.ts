@@ -17,7 +17,7 @@ const REQUIRED_PLACEHOLDERS: { readonly [step in StepName]: readonly string[] } 
   range: ['key', 'low', 'high'],
 };
 
-const OUTSIDE_STEPS: { readonly [part: string]: readonly string[] } = {
+const NON_STEP_PLACEHOLDERS: { readonly [part: string]: readonly string[] } = {
   schema: ['table'],
   session: ['table', 'isolation'],
   begin: ['isolation', 'txn'],
@@ -60,7 +60,7 @@ export function checkSqlAction(path: Path, action: unknown, hasSqlClient: boolea
 
 function checkParts(path: Path, parts: unknown): Diagnostic[] {
   return [
-    ...Object.entries(OUTSIDE_STEPS).flatMap(([part, known]) =>
+    ...Object.entries(NON_STEP_PLACEHOLDERS).flatMap(([part, known]) =>
       checkPlaceholderNames([...path, part], ownProperty(parts, part), known),
     ),
     ...STEP_NAMES.flatMap((step) => {

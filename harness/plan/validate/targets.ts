@@ -34,7 +34,7 @@ export function candidatesOf(entry: object, { nodes, groups }: Topology): readon
   return members.length === 0 ? nodes : [...new Set(members)];
 }
 
-export function checkAmong(
+export function checkAmongField(
   path: Path,
   fault: string,
   entry: object,

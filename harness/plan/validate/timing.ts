@@ -3,7 +3,7 @@ import type { Span, Timing } from '../../../nemesis/entry.ts';
 import { faults } from '../../../nemesis/faults.ts';
 import { lookup, ownProperty, inBackticks, type Diagnostic, type Path } from '../../fields/diagnostic.ts';
 import type { WrittenEntry } from '../../faults/index.ts';
-import { momentOf, writtenMoment } from '../../faults/moment-fields.ts';
+import { momentOf, toMomentFields } from '../../faults/moment-fields.ts';
 import { DEFAULTS } from '../schema.ts';
 import { collapseSpan, formatDuration, parseDuration, toSpan } from '../../fields/units.ts';
 
@@ -37,7 +37,7 @@ function recurrenceFields(timing: Timing): TimingFields {
   const spans = { every: collapseSpan(timing.every), for: collapseSpan(timing.for) };
   const after = timing.after !== undefined && { after: timing.after };
   if (timing.kind === 'clock') return { ...spans, ...after };
-  return { on: timing.kind === 'mark' ? timing.mark : writtenMoment(timing.moment), ...spans, ...after };
+  return { on: timing.kind === 'mark' ? timing.mark : toMomentFields(timing.moment), ...spans, ...after };
 }
 
 /**

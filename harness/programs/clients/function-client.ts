@@ -66,7 +66,7 @@ export class FunctionAdapter implements Adapter {
   readonly routing = 'leader-writes';
   readonly #env: ProgramEnv;
   readonly #module: ClientModule;
-  readonly #subject: string;
+  readonly #errorLabel: string;
   readonly #options: ClientOptions;
   readonly #connections: Connections<NodeId, unknown>;
 
@@ -74,7 +74,7 @@ export class FunctionAdapter implements Adapter {
   constructor(env: ProgramEnv, module: ClientModule, subject: string, options: ClientOptions) {
     this.#env = env;
     this.#module = module;
-    this.#subject = subject;
+    this.#errorLabel = subject;
     this.#options = options;
     this.#connections = new Connections({
       open: (node, discard) => {
@@ -144,7 +144,7 @@ export class FunctionAdapter implements Adapter {
   #failureOutcome(invocation: Invocation, error: unknown, attempt: Attempt): Outcome {
     // A ReferenceError is always a bug in the module, so abort the run. A TypeError may come from an unexpected
     // response or a failed `fetch`.
-    if (error instanceof ReferenceError) this.#env.abort?.(userError(this.#subject, error));
+    if (error instanceof ReferenceError) this.#env.abort?.(userError(this.#errorLabel, error));
     const text = errorText(error);
     if (!attempt.isOver && loggedErrors.size < MAX_LOGGED_ERRORS && !loggedErrors.has(text)) {
       loggedErrors.add(text);
@@ -155,7 +155,7 @@ export class FunctionAdapter implements Adapter {
   }
 
   #abortAsMalformed(problem: string): Outcome {
-    this.#env.abort?.(new SetupError(`${this.#subject}: ${problem}`));
+    this.#env.abort?.(new SetupError(`${this.#errorLabel}: ${problem}`));
     return { kind: 'error', error: problem };
   }
 }

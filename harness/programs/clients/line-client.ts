@@ -45,18 +45,18 @@ export class LineAdapter implements Adapter {
     attempt.onAbort(() => {
       if (!isWaiting) return;
       forget();
-      pool.timedOut(env, pooled);
+      pool.handleTimeout(env, pooled);
       this.#pooledProgram = undefined;
     });
     try {
       const completion = await answer;
-      pool.answered();
+      pool.recordAnswer();
       if (completion.node !== undefined && env.nodes.includes(completion.node))
         attempt.node = completion.node;
       return outcomeOf(completion);
     } catch (error) {
       const { message } = error as Error;
-      pool.crashed(env, message);
+      pool.handleCrash(env, message);
       return { kind: 'error', error: `the client program ${message}` };
     } finally {
       isWaiting = false;

@@ -60,7 +60,7 @@ export class LinePool {
   }
 
   /** Called if an operation timed out. The process may be stuck, so it is replaced unless it is shared. */
-  timedOut(env: ProgramEnv, { program }: PooledProgram): void {
+  handleTimeout(env: ProgramEnv, { program }: PooledProgram): void {
     this.#lastTimedOutProgram = program;
     const stall = this.#hasAnswered ? undefined : program.stallEvidence('an operation');
     this.#stalledSince = stall === undefined ? undefined : (this.#stalledSince ?? env.now());
@@ -69,12 +69,12 @@ export class LinePool {
     if (!this.#options.isShared) program.close();
   }
 
-  answered(): void {
+  recordAnswer(): void {
     this.#hasAnswered = true;
   }
 
   /** Called if a program ended during an operation. A program that has worked before is simply started again. */
-  crashed(env: ProgramEnv, problem: string): void {
+  handleCrash(env: ProgramEnv, problem: string): void {
     if (!this.#hasAnswered) this.#abort(env, problem);
   }
 

@@ -8,7 +8,7 @@
 import { spawn, type ChildProcessWithoutNullStreams } from 'node:child_process';
 import type { Completion, Json } from '../../../systems/contract.ts';
 import { shortLine } from '../../../systems/programs/kit/outcome.ts';
-import { killGroup, tether } from '../../hosts/os/tether.ts';
+import { killGroup, killGroupOnParentExit } from '../../hosts/os/tether.ts';
 import { isInSandbox } from '../../hosts/sandbox/enter.ts';
 import { describeFailure } from '../../words/failure-cause.ts';
 import { memberAt, tryParseJson } from '../json-path.ts';
@@ -21,7 +21,7 @@ const PIPE_SIZE = 65_536;
 /** How many characters of other output are kept to explain a failure. */
 const TAIL_LENGTH = 8000;
 /** An attempt to answer in another format, such as a bare `ok`, a Python dictionary or JSON without the `id`. */
-const MALFORMED_OK = /^\W*ok\W*$|\btype\W{1,4}(init_)?ok\b/i;
+const MALFORMED_ANSWER_PATTERN = /^\W*ok\W*$|\btype\W{1,4}(init_)?ok\b/i;
 
 type Request = { readonly [member: string]: Json | undefined };
 
@@ -52,7 +52,7 @@ export class LineProgram {
     this.#child = spawn(program, args, { cwd, detached: this.#hasGroup });
     const { pid } = this.#child;
     if (this.#hasGroup && pid !== undefined) {
-      const untether = tether(pid);
+      const untether = killGroupOnParentExit(pid);
       this.#child.once('close', () => {
         killGroup(pid);
         untether();
@@ -85,7 +85,7 @@ export class LineProgram {
   stallEvidence(request: string): string | undefined {
     if (this.hasEnded) return undefined;
     const unfinished = this.#partialLine.slice(0, TAIL_LENGTH);
-    if (MALFORMED_OK.test(unfinished))
+    if (MALFORMED_ANSWER_PATTERN.test(unfinished))
       return `answered ${request} with ${shortLine(unfinished)} and no newline`;
     if (this.#malformedAnswer !== undefined)
       return `answered ${request} with ${shortLine(this.#malformedAnswer)}`;
@@ -132,7 +132,7 @@ export class LineProgram {
     const others = lines.filter((line) => {
       const isAnswer = this.#handleAnswer(line);
       if (isAnswer) this.#malformedAnswer = undefined;
-      else if (MALFORMED_OK.test(line)) this.#malformedAnswer ??= line;
+      else if (MALFORMED_ANSWER_PATTERN.test(line)) this.#malformedAnswer ??= line;
       return !isAnswer;
     });
     if (others.length > 0) this.#log(`${others.join('\n')}\n`);

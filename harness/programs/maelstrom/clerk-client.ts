@@ -1,5 +1,5 @@
 /** The client for `protocol: labrpc`. It passes each operation to a clerk in the clerks' process. */
-import { MISMATCH } from '../../../history/op.ts';
+import { CAS_MISMATCH_ERROR } from '../../../history/op.ts';
 import type { Answer, Client, ClientEnv, Completion, Invocation, Json } from '../../../systems/contract.ts';
 import { CLERKS_PROCESS } from '../../hosts/stdio/labrpc.ts';
 import type { MessageBody } from '../../hosts/stdio/message.ts';
@@ -31,6 +31,6 @@ function completionOf({ f }: Invocation, answer: Answer): Completion {
   const { outcome, value = null, server } = answer.body as MessageBody;
   const node = typeof server === 'string' ? { node: server } : {};
   if (outcome === 'ok') return { type: 'ok', ...node, ...(f === 'get' && { value }) };
-  if (outcome === 'mismatch') return { type: 'fail', ...node, error: MISMATCH };
+  if (outcome === 'mismatch') return { type: 'fail', ...node, error: CAS_MISMATCH_ERROR };
   return { type: 'info', ...node, error: 'the clerk does not know the outcome' };
 }

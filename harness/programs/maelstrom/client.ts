@@ -1,7 +1,7 @@
 /** A client of nodes that speak Maelstrom's protocol: one request at a time, always to the same node. */
 import { WRONG_ANSWER } from '../../../checkers/run/answers.ts';
 import { jsonText } from '../../../history/numbers.ts';
-import { MISMATCH } from '../../../history/op.ts';
+import { CAS_MISMATCH_ERROR } from '../../../history/op.ts';
 import type { Answer, Client, ClientEnv, Completion, Invocation } from '../../../systems/contract.ts';
 import type { MessageBody } from '../../hosts/stdio/message.ts';
 import { LOG_FUNCTIONS, LogClient, type SendRequest } from './log-client.ts';
@@ -84,7 +84,7 @@ function errorCompletion(word: string, { code, text }: MessageBody): Completion 
   // A missing key or a mismatch is an observation, which must be linearizable too.
   if (word === 'read-key' && code === NO_KEY) return { type: 'ok', value: null };
   if (word === 'cas-key' && (code === NO_KEY || code === OTHER_VALUE))
-    return { type: 'fail', error: MISMATCH };
+    return { type: 'fail', error: CAS_MISMATCH_ERROR };
   const number = Number(code);
   const name = DEFINITE_ERRORS[number] ?? INDEFINITE_ERRORS[number];
   const said = typeof text === 'string' && text !== '' ? `: ${text}` : '';

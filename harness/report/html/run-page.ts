@@ -1,5 +1,5 @@
 /** Renders the page of a run or of a history. `page/main.ts` draws its timelines, charts and logs. */
-import type { Why } from '../../store/why.ts';
+import type { WhyReport } from '../../store/why.ts';
 import { count } from '../../words/text.ts';
 import { isMeasurement } from '../measurement.ts';
 import type { Diagram, RunData, TransactionProof, Verdict } from '../page/data.ts';
@@ -31,7 +31,7 @@ export interface RunPage extends Pick<Page, 'kind' | 'title' | 'facts' | 'home'>
   readonly commands: readonly { readonly purpose: string; readonly line: string }[];
   /** The stacks of crashed or stuck threads. */
   readonly stacks?: readonly string[];
-  readonly why?: Why | undefined;
+  readonly why?: WhyReport | undefined;
   readonly proofs: readonly TransactionProof[];
   /** Message diagrams of the most relevant operations. Empty if no messages were recorded. */
   readonly diagrams: readonly Diagram[];

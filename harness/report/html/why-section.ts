@@ -1,7 +1,7 @@
 /** Shows the result of `faultline why`. Each statement carries the counts of the runs behind it. */
 import {
   functionsByTime,
-  type Why,
+  type WhyReport,
   type WhyEvent,
   type WhyFactor,
   type WhyFunctions,
@@ -32,19 +32,19 @@ const STATUS_BY_CONCLUSION: { readonly [conclusion in WhyFactor['conclusion']]: 
 };
 const CHART_ID = 'why-chart';
 
-export function whySection(why: Why): Section {
+export function whySection(why: WhyReport): Section {
   return { id: 'cause', title: 'Cause', body: whyContent(why) };
 }
 
 /** Returns the data of the chart that `whyContent` contains, if it has one. */
-export function whyChart(why: Why | undefined, id = CHART_ID): WhyChart | undefined {
+export function whyChart(why: WhyReport | undefined, id = CHART_ID): WhyChart | undefined {
   const points = why?.timeline?.points.filter(({ runs }) => runs > 0) ?? [];
   if (why?.timeline === undefined || points.length === 0) return undefined;
   const { interval, end } = why.timeline;
   return { id, points, end, interval: interval && { from: interval.from.at, until: interval.to.at } };
 }
 
-export function whyContent(why: Why, id = CHART_ID): Content {
+export function whyContent(why: WhyReport, id = CHART_ID): Content {
   const { finding, runs, undecided, interrupted, timeline, factors, functions, notes } = why;
   return [
     note([
@@ -133,7 +133,7 @@ function factorsContent(factors: readonly WhyFactor[]): Content {
   ];
 }
 
-function functionsContent(why: Why, { neighbours, only }: WhyFunctions): Content {
+function functionsContent(why: WhyReport, { neighbours, only }: WhyFunctions): Content {
   const others = plural(neighbours, 'similar passing run');
   if (only.length === 0) return note(`Every function of the failing run also ran in one of ${others}.`);
   const { earlier, later } = functionsByTime(why);

@@ -1,10 +1,10 @@
 /** The data of pages for tests. `text` stands in every place that shows text from a run. */
-import type { Why } from '../../store/why.ts';
+import type { WhyReport } from '../../store/why.ts';
 import type { RunPage } from '../html/run-page.ts';
 import type { HistoryOperation, OrderStep } from '../page/data.ts';
 
 /** A result in which only `cause` is necessary. */
-export function whyExample(text: string, signature = text, cause = text): Why {
+export function whyExample(text: string, signature = text, cause = text): WhyReport {
   const points = [0, 3, 10].map((failed, index) => ({ at: 100 * index, runs: 10, failed }));
   const factor = { kind: 'fault' as const, name: text, with: { runs: 12, failed: 12 } };
   return {

@@ -84,7 +84,7 @@ export const simplerFaults: Pass = {
           effect.nodes,
           attempt,
           (plan, nodes) => withEffectAt(plan, index, { ...effect, nodes }),
-          AT_LEAST_ONE,
+          AT_LEAST_ONE_TARGET,
         );
       }
       const put = (plan: Plan, links: readonly Link[]): Plan =>
@@ -94,15 +94,15 @@ export const simplerFaults: Pass = {
         pairedLinks(effect.links),
         attempt,
         (plan, kept) => put(plan, kept.flat()),
-        AT_LEAST_ONE,
+        AT_LEAST_ONE_TARGET,
       );
       const left = listedFaults(pairs.plan)[index]!.effect;
-      return 'links' in left ? minimizeItems(pairs, left.links, attempt, put, AT_LEAST_ONE) : pairs;
+      return 'links' in left ? minimizeItems(pairs, left.links, attempt, put, AT_LEAST_ONE_TARGET) : pairs;
     }),
 };
 
 /** A fault needs at least one target. */
-const AT_LEAST_ONE = { atLeast: 1 };
+const AT_LEAST_ONE_TARGET = { atLeast: 1 };
 
 /** Applies `shrink` to each fault from last to first, passing on the best result so far. */
 async function shrinkEachFault(

@@ -15,7 +15,7 @@ import {
   removeUnusedIds,
   everySecondOperation,
   thinAroundCounterexample,
-  untilViolation,
+  truncateAfterViolation,
 } from './operations.ts';
 import { fewerQueuedOperations } from './queued.ts';
 import { fewerSteps } from './steps.ts';
@@ -55,7 +55,7 @@ export function passesFor(system: SystemEntry, checker: string, trial: Trial): r
     lowerLoad,
     endsWithViolation,
     toListedPlan,
-    untilViolation,
+    truncateAfterViolation,
     everySecondOperation,
     fewerFaults,
     fewerNodes(nodes.min),
@@ -103,7 +103,7 @@ function programPasses(leastNodes: number, isDeterministic: boolean): readonly P
     fewerLanes,
     patiently(fewerLanes),
     patiently(toListedPlan),
-    untilViolation,
+    truncateAfterViolation,
     singleFault,
     fewerFaults,
     movedFault,
@@ -133,7 +133,7 @@ function maelstromPasses(checker: string): readonly Pass[] {
   return [
     onlyFailingCheck(checker),
     { ...toListedPlan, retries: 2 },
-    untilViolation,
+    truncateAfterViolation,
     endsWithViolation,
     onlyCounterexample,
     thinAroundCounterexample,

@@ -10,7 +10,7 @@ import { minimizeItems, firstStillFailing } from './fewer.ts';
 const listedOperations = ({ workload }: Plan): readonly PlanOperation[] => workload.operations ?? [];
 
 /** Removes the operations and faults after the violation, which cannot have caused it. */
-export const untilViolation: Pass = {
+export const truncateAfterViolation: Pass = {
   name: 'what came after the violation',
   async shrink(from, attempt) {
     const end = violationTimeOf(from);
@@ -46,8 +46,8 @@ export const onlyCounterexample: Pass = {
 };
 
 /** Above this many operations, clients and keys are only removed in coarse chunks. */
-const MANY_OPERATIONS = 200;
-const hasManyOperations = (plan: Plan): boolean => listedOperations(plan).length > MANY_OPERATIONS;
+const COARSE_SHRINK_THRESHOLD = 200;
+const hasManyOperations = (plan: Plan): boolean => listedOperations(plan).length > COARSE_SHRINK_THRESHOLD;
 
 /** Repeatedly removes every second operation, which thins the load but keeps its shape. */
 export const everySecondOperation: Pass = {

@@ -11,7 +11,7 @@ export class Activity {
   /** The bucket width in ns. */
   width = INITIAL_BUCKET_NS;
   /** The time of the latest completion in ns. */
-  last = 0;
+  lastCompletionNs = 0;
   readonly #counts: { readonly [ending in CompletionType]: Float64Array } = {
     ok: new Float64Array(BUCKET_COUNT),
     fail: new Float64Array(BUCKET_COUNT),
@@ -23,7 +23,7 @@ export class Activity {
     while (time >= this.width * BUCKET_COUNT) this.#mergeBucketPairs();
     const piece = Math.floor(time / this.width);
     this.#counts[ending][piece] = this.#counts[ending][piece]! + 1;
-    if (time > this.last) this.last = time;
+    if (time > this.lastCompletionNs) this.lastCompletionNs = time;
   }
 
   /** Resamples the counts of one outcome between `from` and `until` (ns) into `columns` values. */

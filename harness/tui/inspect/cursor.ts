@@ -8,7 +8,7 @@ export class Cursor {
   #top = 0;
   #height = 1;
 
-  get at(): number {
+  get position(): number {
     return this.#position;
   }
 
@@ -20,7 +20,7 @@ export class Cursor {
   }
 
   /** Returns the index of the first visible item, for a list of `length` items in `height` rows. */
-  topFor(length: number, height: number): number {
+  firstVisibleIndex(length: number, height: number): number {
     this.#height = Math.max(1, height);
     this.#position = Math.max(0, Math.min(this.#position, length - 1));
     const margin = Math.min(MARGIN, (this.#height - 1) >> 1);

@@ -25,7 +25,7 @@ export class FaultsPane implements Pane {
   frame({ columns, rows }: Size): readonly Line[] {
     const { history, windows } = this.#run;
     const until = Math.max(history.lastTime, 1);
-    const chosen = windows[this.#cursor.at];
+    const chosen = windows[this.#cursor.position];
     const lanes = laneLines(windows, 0, until, columns, chosen?.number);
     const picture: readonly Line[] = [
       ...activityLines(history, 0, until, columns),
@@ -36,7 +36,7 @@ export class FaultsPane implements Pane {
     if (windows.length === 0)
       return [...picture, line(history.isComplete ? '  No fault in this history.' : '  reading …', 'dim')];
     const room = rows - picture.length - 1;
-    const top = this.#cursor.topFor(windows.length, room);
+    const top = this.#cursor.firstVisibleIndex(windows.length, room);
     return [
       ...picture,
       [span('       #  fault              from         for  effect', 'dim')],
@@ -47,7 +47,7 @@ export class FaultsPane implements Pane {
   key(name: KeyName): boolean {
     const { windows } = this.#run;
     if (this.#cursor.key(name, windows.length)) return true;
-    const chosen = windows[this.#cursor.at];
+    const chosen = windows[this.#cursor.position];
     if (name !== 'return' || chosen === undefined) return false;
     this.#onChosen(chosen);
     return true;

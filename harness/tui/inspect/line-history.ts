@@ -18,7 +18,7 @@ import { RowReader, timeOf, type Row } from './rows.ts';
 const INDEX_STRIDE = 64;
 const CHUNK_BYTES = 512 * 1024;
 /** How long to work before yielding to keyboard input, in ms. */
-const SLICE_MS = 8;
+const YIELD_INTERVAL_MS = 8;
 
 const NEWLINE = 10;
 const INDEX_PREFIX = Buffer.from('{"index":');
@@ -64,7 +64,7 @@ export class LineHistory implements HistorySource {
 
   async load(onChange: () => void): Promise<void> {
     while (this.#indexingPass !== undefined && !this.#isClosed) {
-      const until = performance.now() + SLICE_MS;
+      const until = performance.now() + YIELD_INTERVAL_MS;
       while (this.#indexNextChunk() && performance.now() < until);
       onChange();
       await turn();
@@ -101,12 +101,12 @@ export class LineHistory implements HistorySource {
   }
 
   async scan(visit: (row: Row, at: number) => 'stop' | undefined, from = 0): Promise<void> {
-    let until = performance.now() + SLICE_MS;
+    let until = performance.now() + YIELD_INTERVAL_MS;
     for (const [row, at] of this.#rowsFrom(from)) {
       if (visit(row, at) === 'stop' || this.#isClosed) return;
       if (at % INDEX_STRIDE !== 0 || performance.now() < until) continue;
       await turn();
-      until = performance.now() + SLICE_MS;
+      until = performance.now() + YIELD_INTERVAL_MS;
     }
   }
 

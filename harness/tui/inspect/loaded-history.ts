@@ -7,7 +7,7 @@ import type { Counts, HistorySource } from './history-source.ts';
 import { FaultCollector } from './windows.ts';
 import type { Row } from './rows.ts';
 
-const SLICE_MS = 8;
+const YIELD_INTERVAL_MS = 8;
 
 export class LoadedHistory implements HistorySource {
   readonly file: string;
@@ -87,14 +87,14 @@ export class LoadedHistory implements HistorySource {
   }
 
   async scan(visit: (row: Row, at: number) => 'stop' | undefined, from = 0): Promise<void> {
-    let until = performance.now() + SLICE_MS;
+    let until = performance.now() + YIELD_INTERVAL_MS;
     for (let at = from; at < this.length; at++) {
       const op = this.#ops[at];
       const row: Row = op === undefined ? this.#tornLine! : { kind: 'op', op };
       if (visit(row, at) === 'stop' || this.#isClosed) return;
       if (at % 64 !== 0 || performance.now() < until) continue;
       await turn();
-      until = performance.now() + SLICE_MS;
+      until = performance.now() + YIELD_INTERVAL_MS;
     }
   }
 

@@ -32,7 +32,7 @@ export class OpTable {
     this.#lanes = [...lanesOf(windows)].slice(0, MAX_LANES);
   }
 
-  head(indexWidth: number): Line {
+  header(indexWidth: number): Line {
     return [
       span(
         `${' '.repeat(this.#lanes.length + 2)}${'op'.padStart(indexWidth)}  ${'time'.padStart(12)}  ${'process'.padStart(9)}  ${'type'.padEnd(6)}  what`,

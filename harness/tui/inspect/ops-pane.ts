@@ -38,7 +38,7 @@ export class OpsPane implements Pane {
   /** Applies a filter expression, which must be valid. */
   filterBy(text: string): void {
     const parsed = parseFilter(text);
-    const here = this.#rowAt(this.#cursor.at);
+    const here = this.#rowAt(this.#cursor.position);
     this.#search?.stop();
     this.#search = undefined;
     this.#filter = text.trim();
@@ -66,17 +66,17 @@ export class OpsPane implements Pane {
     const { history } = this.#run;
     const length = this.#length;
     const height = Math.max(1, rows - 2);
-    const top = this.#cursor.topFor(length, height);
+    const top = this.#cursor.firstVisibleIndex(length, height);
     const table = new OpTable(this.#run.windows, {
       violations: new Set(this.#run.violations),
       involved: this.#run.involved,
     });
     const indexWidth = Math.max(4, String(history.length).length);
     const lines = this.#visibleRows(top, height).map(([row, at], place) =>
-      table.line(row, at, indexWidth, top + place === this.#cursor.at),
+      table.line(row, at, indexWidth, top + place === this.#cursor.position),
     );
     const status = this.#statusLine(length);
-    return [status, table.head(indexWidth), ...(lines.length > 0 ? lines : this.#emptyStateLines(columns))];
+    return [status, table.header(indexWidth), ...(lines.length > 0 ? lines : this.#emptyStateLines(columns))];
   }
 
   key(name: KeyName): boolean {
@@ -98,7 +98,7 @@ export class OpsPane implements Pane {
         this.#nextViolation();
         return true;
       case 'return': {
-        const at = this.#rowAt(this.#cursor.at);
+        const at = this.#rowAt(this.#cursor.position);
         if (at !== undefined) this.#host.open(opPane(this.#run, at, () => this.#host.changed()));
         return true;
       }
@@ -156,7 +156,7 @@ export class OpsPane implements Pane {
   #statusLine(length: number): Line {
     const { history } = this.#run;
     const percent = (share: number): string => `${Math.floor(share * 100)} %`;
-    const place = length === 0 ? '0' : count(this.#cursor.at + 1);
+    const place = length === 0 ? '0' : count(this.#cursor.position + 1);
     const reading = history.isComplete ? '' : ` · reading ${percent(history.progress)}`;
     if (this.#terms.length === 0) {
       const trouble = history.problem === undefined ? [] : [span(`  ${history.problem}`, 'bad')];

@@ -2,7 +2,7 @@
  * The rows of a history in the inspector: one per non-blank line. Malformed lines are kept, so that a user can see
  * where a file is damaged.
  */
-import { FastLine } from '../../../history/formats/fast-line.ts';
+import { FastLineParser } from '../../../history/formats/fast-line.ts';
 import { opProblem } from '../../../history/formats/op-problem.ts';
 import type { Op } from '../../../history/op.ts';
 
@@ -15,7 +15,7 @@ const MAX_MALFORMED_LENGTH = 2000;
 
 /** Parses rows from bytes, with caches that speed up later rows. */
 export class RowReader {
-  readonly #fastParser = new FastLine();
+  readonly #fastParser = new FastLineParser();
 
   /** Parses `buffer[from..to)` as the 0-based row `index`. `ended` is whether the line had a newline. */
   read(buffer: Buffer, from: number, to: number, index: number, ended = true): Row {

@@ -11,7 +11,7 @@ import type { Pane, Size, PaneHost } from './pane.ts';
 import { stateOf, type RunLocation, type RunState } from './runs.ts';
 import { expectationSpan, verdictSpan } from './words.ts';
 
-const SLICE_MS = 8;
+const YIELD_INTERVAL_MS = 8;
 
 export interface RunsActions {
   open(path: string): void;
@@ -61,7 +61,7 @@ export class RunsPane implements Pane {
       return [title, [], ...wrapText(hint, columns)];
     }
     const height = Math.max(1, rows - 2);
-    const top = this.#cursor.topFor(length, height);
+    const top = this.#cursor.firstVisibleIndex(length, height);
     const widths = widthsFor(columns);
     const head = [
       cell('   when', widths.when + 3, 'dim'),
@@ -82,7 +82,7 @@ export class RunsPane implements Pane {
 
   key(name: KeyName): boolean {
     if (this.#cursor.key(name, this.#runLocations.length)) return true;
-    const place = this.#runLocations[this.#cursor.at];
+    const place = this.#runLocations[this.#cursor.position];
     if (place === undefined) return false;
     switch (name) {
       case 'return':
@@ -124,7 +124,7 @@ export class RunsPane implements Pane {
   }
 
   #runLine(place: RunLocation, at: number, widths: ColumnWidths): Line {
-    const isChosen = at === this.#cursor.at;
+    const isChosen = at === this.#cursor.position;
     const state = (this.#states[at] ??= stateOf(place));
     const begin = [
       span(isChosen ? '▶' : ' ', 'bold'),
@@ -158,13 +158,13 @@ export class RunsPane implements Pane {
 
   /** Loads all verdicts, yielding to keyboard input. Visible rows are loaded on demand when drawn. */
   async #read(): Promise<void> {
-    let until = performance.now() + SLICE_MS;
+    let until = performance.now() + YIELD_INTERVAL_MS;
     for (const [at, place] of this.#runLocations.entries()) {
       if (this.#isClosed) return;
       this.#states[at] ??= stateOf(place);
       if (performance.now() < until) continue;
       await turn();
-      until = performance.now() + SLICE_MS;
+      until = performance.now() + YIELD_INTERVAL_MS;
     }
   }
 }

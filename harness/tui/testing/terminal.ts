@@ -70,7 +70,7 @@ export class Terminal {
   /** The number of output chunks that the emulator has not processed yet. */
   #pendingChunkCount = 0;
   /** The output length at the last resize. Frames before that point have the old size. */
-  #stale = 0;
+  #outputLengthAtResize = 0;
   #hasExited = false;
 
   constructor(file: string, args: readonly string[], { columns, rows, cwd, env }: TerminalOptions) {
@@ -164,7 +164,7 @@ export class Terminal {
   }
 
   resize(columns: number, rows: number): void {
-    this.#stale = this.#rawOutput.length;
+    this.#outputLengthAtResize = this.#rawOutput.length;
     this.#screen.resize(columns, rows);
     this.#pty.resize(columns, rows);
   }
@@ -212,7 +212,7 @@ export class Terminal {
     return this.until(
       (screen) =>
         this.#pendingChunkCount === 0 &&
-        this.#rawOutput.length > this.#stale &&
+        this.#rawOutput.length > this.#outputLengthAtResize &&
         this.#rawOutput.endsWith(END_FRAME) &&
         shows(screen),
       timeout,

@@ -32,7 +32,7 @@ function chunkOn(disk: SimDisk, compactAfter = 10_000): Chunk {
 
 /** Returns a chunk with three mutations on disk, two of them committed. */
 function chunkWithMutations(compactAfter?: number) {
-  const { disk, flush } = diskWith((token) => void chunk.file.completed(token));
+  const { disk, flush } = diskWith((token) => void chunk.file.onDiskCompletion(token));
   const chunk = chunkOn(disk, compactAfter);
   chunk.raiseVersion(3, false);
   chunk.beginVersion(3, 0, 0, []);
@@ -56,7 +56,7 @@ describe.each([
     const { disk } = chunkWithMutations(compactAfter);
     const again = chunkOn(disk);
     expect(again.recover(true)).toEqual({ torn: 0 });
-    expect({ version: again.version, begun: again.begunVersion, last: again.last }).toEqual({
+    expect({ version: again.version, begun: again.lastBeginVersion, last: again.last }).toEqual({
       version: 3,
       begun: 3,
       last: 3,
@@ -126,7 +126,7 @@ test('GFS chunkserver recovery drops a long write that is torn in its data or at
 });
 
 test('recovery of a long chunk file restores the committed content and leaves few mutations pending', () => {
-  const { disk, flush } = diskWith((token) => void chunk.file.completed(token));
+  const { disk, flush } = diskWith((token) => void chunk.file.onDiskCompletion(token));
   const options = { size: 8_000_000, strong: true, compactAfter: 100_000_000, onCompacted: () => undefined };
   const chunk = new Chunk(disk, 7, options);
   chunk.raiseVersion(1, false);

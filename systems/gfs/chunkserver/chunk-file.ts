@@ -114,14 +114,14 @@ export class ChunkFile {
     this.#pendingWrite = { token, upTo: this.#requestedSaves };
   }
 
-  /** Calls `then` once everything appended so far is durable, either immediately or from `completed`. */
+  /** Calls `then` once everything appended so far is durable, either immediately or from `onDiskCompletion`. */
   whenDurable(then: () => void): void {
     if (this.#durableSaves === this.#requestedSaves) then();
     else this.#waiting.push({ from: this.#requestedSaves, then });
   }
 
   /** Handles a disk completion. Returns false if the token belongs to another file. */
-  completed(token: DiskToken): boolean {
+  onDiskCompletion(token: DiskToken): boolean {
     if (this.#pendingWrite?.token !== token) return false;
     this.#durableSaves = this.#pendingWrite.upTo;
     this.#pendingWrite = undefined;

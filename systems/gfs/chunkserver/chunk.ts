@@ -43,12 +43,12 @@ export class Chunk {
   isAwaitingContent = false;
   damaged = false;
   /** The latest version for which this replica received the primary's `begin` message. */
-  begunVersion: Version = 0;
+  lastBeginVersion: Version = 0;
   /**
    * The version for which this replica may become primary. Set if the replica was raised to that version since its last
    * restart and has not given up the lease.
    */
-  eligibleVersion: Version | undefined;
+  leaseEligibleVersion: Version | undefined;
   commit = 0;
   tail: Mutation[] = [];
   #buffer: Uint8Array = new Uint8Array(0);
@@ -169,7 +169,7 @@ export class Chunk {
   ): void {
     this.version = version;
     this.isAwaitingContent = false;
-    this.begunVersion = version;
+    this.lastBeginVersion = version;
     this.commit = commit;
     this.tail = tail.filter(([serial]) => serial > commit);
     this.#buffer = content;
@@ -184,7 +184,7 @@ export class Chunk {
    * between truncating and rewriting them would lose them.
    */
   beginVersion(version: Version, commit: number, last: number, tail: readonly Mutation[]): void {
-    this.begunVersion = version;
+    this.lastBeginVersion = version;
     if (!this.#options.strong) {
       this.commit = last;
       this.file.append({ begun: version, keep: last });
@@ -261,7 +261,7 @@ export class Chunk {
   }
 
   #rewriteFile(): void {
-    const { version, isAwaitingContent: learning, begunVersion, commit } = this;
+    const { version, isAwaitingContent: learning, lastBeginVersion: begunVersion, commit } = this;
     const length = this.#committedLength;
     const pieces: FilePiece[] = [
       {
@@ -293,7 +293,7 @@ export class Chunk {
         return false;
       this.version = base.version;
       this.isAwaitingContent = base.learning === true;
-      this.begunVersion = base.begun;
+      this.lastBeginVersion = base.begun;
       this.commit = base.commit;
       this.#reserve(base.length);
       this.#committedLength = base.length;
@@ -316,7 +316,7 @@ export class Chunk {
       return true;
     }
     if (isCount(begun) && isCount(keep)) {
-      this.begunVersion = begun;
+      this.lastBeginVersion = begun;
       if (this.#options.strong) this.tail = this.tail.filter(([serial]) => serial <= keep);
       else this.commit = keep;
       return true;

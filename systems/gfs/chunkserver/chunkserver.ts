@@ -18,13 +18,13 @@ import { parseMessage, type FromMaster, type Handle, type Version } from '../mes
 import { parseChunkRequest } from '../requests.ts';
 import { MASTER } from '../roles.ts';
 import type { Settings } from '../settings.ts';
-import { Holdings } from './holdings.ts';
+import { ChunkserverState } from './holdings.ts';
 import { ChunkPrimary } from './primary.ts';
 import { Replica } from './replica.ts';
 import { ClientRequestHandler } from './client-requests.ts';
 
 export class Chunkserver implements Node {
-  readonly holdings: Holdings;
+  readonly serverState: ChunkserverState;
   readonly #env: MarkingEnv;
   readonly #settings: Settings;
   readonly #replica: Replica;
@@ -36,14 +36,14 @@ export class Chunkserver implements Node {
   constructor(env: MarkingEnv, settings: Settings, bugs: Bugs) {
     this.#env = env;
     this.#settings = settings;
-    this.holdings = new Holdings(env, settings, bugs);
-    this.#replica = new Replica(this.holdings);
-    this.#requestHandler = new ClientRequestHandler(this.holdings);
+    this.serverState = new ChunkserverState(env, settings, bugs);
+    this.#replica = new Replica(this.serverState);
+    this.#requestHandler = new ClientRequestHandler(this.serverState);
   }
 
   onStart(): void {
-    this.holdings.recover();
-    this.#env.log('started', { chunks: this.holdings.chunks.size });
+    this.serverState.recover();
+    this.#env.log('started', { chunks: this.serverState.chunks.size });
     this.#ticker = this.#env.setTimer(this.#settings.resend);
     this.#sendHeartbeat();
   }
@@ -52,7 +52,7 @@ export class Chunkserver implements Node {
     const message = this.#env.peers.includes(from) ? parseMessage(json) : undefined;
     switch (message?.type) {
       case 'raise':
-        if (from === MASTER) this.#replica.onRaise(from, message);
+        if (from === MASTER) this.#replica.onRaiseVersion(from, message);
         return;
       case 'lease':
         if (from === MASTER) this.#onLease(message);
@@ -68,7 +68,7 @@ export class Chunkserver implements Node {
       case 'prepared':
       case 'lacks':
       case 'installed': {
-        const lead = this.holdings.primaries.get(message.handle);
+        const lead = this.serverState.primaries.get(message.handle);
         if (lead?.version === message.version) lead.onAnswer(from, message);
         return;
       }
@@ -87,10 +87,10 @@ export class Chunkserver implements Node {
     if (timer === this.#heartbeatTimer) this.#sendHeartbeat();
     else if (timer === this.#ticker) {
       this.#ticker = this.#env.setTimer(this.#settings.resend);
-      for (const [handle, lead] of this.holdings.primaries) {
+      for (const [handle, lead] of this.serverState.primaries) {
         const failed = lead.tick();
         if (failed.length === 0) continue;
-        this.holdings.send(MASTER, { type: 'drop', handle, version: lead.version, failed });
+        this.serverState.send(MASTER, { type: 'drop', handle, version: lead.version, failed });
       }
     }
   }
@@ -106,11 +106,11 @@ export class Chunkserver implements Node {
       this.#env.halt(`the disk failed: ${error}`);
       return;
     }
-    for (const { file } of this.holdings.chunks.values()) if (file.completed(token)) return;
+    for (const { file } of this.serverState.chunks.values()) if (file.onDiskCompletion(token)) return;
   }
 
   status(): NodeStatus {
-    const chunks = [...this.holdings.chunks.values()];
+    const chunks = [...this.serverState.chunks.values()];
     const sum = (of: (chunk: (typeof chunks)[number]) => number): number =>
       chunks.reduce((total, chunk) => total + of(chunk), 0);
     const commit = sum((chunk) => chunk.commit);
@@ -121,19 +121,19 @@ export class Chunkserver implements Node {
       logEnd: sum((chunk) => chunk.last),
       commit,
       applied: commit,
-      facts: factsOfChunks(this.holdings, this.#servedVersions),
+      facts: factsOfChunks(this.serverState, this.#servedVersions),
     };
   }
 
   #sendHeartbeat(): void {
     this.#heartbeatTimer = this.#env.setTimer(this.#settings.heartbeat);
-    const leads = [...this.holdings.primaries.values()].flatMap((lead) =>
+    const leads = [...this.serverState.primaries.values()].flatMap((lead) =>
       lead.hasValidLease ? [lead.grant] : [],
     );
-    this.holdings.send(MASTER, {
+    this.serverState.send(MASTER, {
       type: 'heartbeat',
       sentAt: this.#env.now(),
-      holds: this.holdings.list,
+      holds: this.serverState.list,
       leads,
     });
   }
@@ -142,30 +142,34 @@ export class Chunkserver implements Node {
     const expires = since + duration * (1 - this.#settings.leaseMargin / 100);
     for (const grant of grants) {
       const [handle, version] = grant;
-      const chunk = this.holdings.chunks.get(handle);
-      const lead = this.holdings.primaries.get(handle);
+      const chunk = this.serverState.chunks.get(handle);
+      const lead = this.serverState.primaries.get(handle);
       if (lead?.version === version) lead.extend(expires);
-      else if (chunk?.eligibleVersion === version && chunk.version === version && !chunk.isAwaitingContent) {
-        const { env, settings, bugs } = this.holdings;
-        this.holdings.primaries.set(handle, new ChunkPrimary(env, settings, bugs, chunk, grant, expires));
+      else if (
+        chunk?.leaseEligibleVersion === version &&
+        chunk.version === version &&
+        !chunk.isAwaitingContent
+      ) {
+        const { env, settings, bugs } = this.serverState;
+        this.serverState.primaries.set(handle, new ChunkPrimary(env, settings, bugs, chunk, grant, expires));
         this.#servedVersions.set(handle, [...(this.#servedVersions.get(handle) ?? []), version].slice(-4));
       } else {
         // Decline the lease: this replica has seen a later version, or it restarted and lost its state as primary.
-        this.holdings.send(MASTER, { type: 'given-up', handle, version });
+        this.serverState.send(MASTER, { type: 'given-up', handle, version });
       }
     }
     for (const [handle, version] of garbage) {
-      if (this.holdings.chunks.get(handle)?.version !== version) continue;
+      if (this.serverState.chunks.get(handle)?.version !== version) continue;
       this.#env.reached('garbage-collected');
-      this.holdings.remove(handle);
+      this.serverState.remove(handle);
     }
   }
 
   #onRevoke(handle: Handle, version: Version): void {
-    const chunk = this.holdings.chunks.get(handle);
+    const chunk = this.serverState.chunks.get(handle);
     if (chunk !== undefined && chunk.version > version) return;
-    if (this.holdings.primaries.get(handle)?.version === version) this.#env.reached('lease-given-back');
-    this.holdings.giveUpLease(handle);
-    this.holdings.send(MASTER, { type: 'given-up', handle, version });
+    if (this.serverState.primaries.get(handle)?.version === version) this.#env.reached('lease-given-back');
+    this.serverState.giveUpLease(handle);
+    this.serverState.send(MASTER, { type: 'given-up', handle, version });
   }
 }

@@ -14,7 +14,7 @@ import type { Message, RequestId } from '../../contract.ts';
 import type { PushMessage } from '../messages.ts';
 import type { ChunkRequest, Refusal, Response } from '../requests.ts';
 import type { Chunk } from './chunk.ts';
-import type { Holdings } from './holdings.ts';
+import type { ChunkserverState } from './holdings.ts';
 import type { ChunkPrimary } from './primary.ts';
 import { pushId } from './push-buffer.ts';
 
@@ -24,11 +24,11 @@ type MutationRequest = ChunkRequest & { readonly f: 'write' | 'append' };
 const MAX_PUSHES = 10_000;
 
 export class ClientRequestHandler {
-  readonly #holdings: Holdings;
+  readonly #serverState: ChunkserverState;
   readonly #pushes = new Map<string, RequestId>();
 
-  constructor(holdings: Holdings) {
-    this.#holdings = holdings;
+  constructor(holdings: ChunkserverState) {
+    this.#serverState = holdings;
   }
 
   onRequest(request: RequestId, body: ChunkRequest): void {
@@ -37,7 +37,7 @@ export class ClientRequestHandler {
         this.#onPushRequest(request, body);
         return;
       case 'read':
-        this.#holdings.env.reply(request, this.#read(body));
+        this.#serverState.env.reply(request, this.#read(body));
         return;
       default:
         this.#handleMutation(request, body);
@@ -47,12 +47,12 @@ export class ClientRequestHandler {
   /** Stores a piece from a client or from the previous replica in the chain, and forwards it immediately. */
   onPush(push: PushMessage & { readonly type: 'push' }): void {
     const { id, offset, size, data, chain, origin } = push;
-    const { env, pushBuffer: pushed } = this.#holdings;
+    const { env, pushBuffer: pushed } = this.#serverState;
     if (pushed.put(id, offset, size, data) > 0) env.reached('data-evicted');
     const [next, ...rest] = chain;
-    if (next !== undefined) this.#holdings.send(next, { ...push, chain: rest });
+    if (next !== undefined) this.#serverState.send(next, { ...push, chain: rest });
     else if (origin === env.id) this.onPushed(id, offset);
-    else this.#holdings.send(origin, { type: 'pushed', id, offset });
+    else this.#serverState.send(origin, { type: 'pushed', id, offset });
   }
 
   onPushed(id: string, offset: number): void {
@@ -68,12 +68,12 @@ export class ClientRequestHandler {
     this.#pushes.delete(key);
     this.#pushes.set(key, request);
     if (this.#pushes.size > MAX_PUSHES) this.#pushes.delete(this.#pushes.keys().next().value!);
-    this.onPush(extendObject(piece, { type: f, origin: this.#holdings.env.id }));
+    this.onPush(extendObject(piece, { type: f, origin: this.#serverState.env.id }));
   }
 
   #read({ handle, version, offset, length }: ChunkRequest & { readonly f: 'read' }): Message {
-    const { settings, bugs } = this.#holdings;
-    const chunk = this.#holdings.chunks.get(handle);
+    const { settings, bugs } = this.#serverState;
+    const chunk = this.#serverState.chunks.get(handle);
     if (chunk === undefined || chunk.damaged || chunk.isAwaitingContent) return { refused: 'unavailable' };
     if (settings.strong) {
       const lead = this.#primaryOrRefusal(chunk, version);
@@ -83,14 +83,14 @@ export class ClientRequestHandler {
         return { bytes: shown.slice(offset, offset + length), ok: { length: shown.length } };
       }
     } else if (chunk.version < version && !bugs.has('stale-replica-served')) {
-      this.#holdings.env.reached('stale-refused');
+      this.#serverState.env.reached('stale-refused');
       return { refused: 'stale-version' };
     }
     return { bytes: chunk.read(offset, length).slice(), ok: { length: chunk.length } };
   }
 
   #handleMutation(request: RequestId, change: MutationRequest): void {
-    const chunk = this.#holdings.chunks.get(change.handle);
+    const chunk = this.#serverState.chunks.get(change.handle);
     const lead = chunk === undefined ? 'not-primary' : this.#primaryOrRefusal(chunk, change.version);
     if (chunk === undefined || typeof lead === 'string') {
       this.#refuse(request, typeof lead === 'string' ? lead : 'not-primary');
@@ -98,22 +98,22 @@ export class ClientRequestHandler {
     }
     const { client, seq, attempt, f, sizes } = change;
     if (!lead.isNewest(client, seq, attempt)) {
-      this.#holdings.env.reached('late-refused');
+      this.#serverState.env.reached('late-refused');
       this.#refuse(request, 'late');
       return;
     }
     const isOnce =
-      this.#holdings.settings.strong && !(f === 'append' && this.#holdings.bugs.has('no-append-dedup'));
+      this.#serverState.settings.strong && !(f === 'append' && this.#serverState.bugs.has('no-append-dedup'));
     const before = isOnce ? chunk.lastMutationOf(client) : undefined;
     if (before !== undefined && before.seq >= seq) {
-      this.#holdings.env.reached('dedup-hit');
+      this.#serverState.env.reached('dedup-hit');
       if (before.seq > seq) this.#refuse(request, 'late');
       else lead.answerWhenCommitted(before.serial, request, { ok: f === 'write' ? seq : before.offset });
     } else if (before === undefined && isOnce && attempt > 1 && chunk.mayHaveEvictedSessions) {
       // The client's session may have been evicted, so this retry could be a duplicate.
       this.#answer(request, { unknown: 'forgotten' });
     } else if (!lead.hasRoomFor(sizes.reduce((total, size) => total + size, 0))) {
-      this.#holdings.env.reached('overloaded');
+      this.#serverState.env.reached('overloaded');
       this.#refuse(request, 'overloaded');
     } else this.#orderMutation(request, change, chunk, lead, before);
   }
@@ -126,7 +126,7 @@ export class ClientRequestHandler {
     lead: ChunkPrimary,
     before: { readonly seq: number; readonly serial: number } | undefined,
   ): void {
-    const { env, pushBuffer: pushed, settings } = this.#holdings;
+    const { env, pushBuffer: pushed, settings } = this.#serverState;
     const done = before?.seq ?? 0;
     const { f, offset, client, seq, sizes } = change;
     const at = f === 'write' ? offset : chunk.end;
@@ -162,7 +162,7 @@ export class ClientRequestHandler {
 
   /** Returns the primary for this version if its lease is valid and it is ready, or else the reason to refuse. */
   #primaryOrRefusal(chunk: Chunk, version: number): ChunkPrimary | Refusal {
-    const { env, primaries: leads } = this.#holdings;
+    const { env, primaries: leads } = this.#serverState;
     const lead = leads.get(chunk.handle);
     if (lead === undefined) return 'not-primary';
     if (lead.version !== version) {
@@ -173,7 +173,7 @@ export class ClientRequestHandler {
       env.reached('lease-expired');
       return 'not-primary';
     }
-    return lead.ready || this.#holdings.bugs.has('ack-before-secondaries') ? lead : 'unavailable';
+    return lead.ready || this.#serverState.bugs.has('ack-before-secondaries') ? lead : 'unavailable';
   }
 
   #refuse(request: RequestId, refused: Refusal): void {
@@ -181,7 +181,7 @@ export class ClientRequestHandler {
   }
 
   #answer(request: RequestId, response: Response): void {
-    this.#holdings.env.reply(request, response);
+    this.#serverState.env.reply(request, response);
   }
 }
 

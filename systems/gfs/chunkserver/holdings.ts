@@ -9,7 +9,7 @@ import { Chunk } from './chunk.ts';
 import type { ChunkPrimary } from './primary.ts';
 import { PushBuffer } from './push-buffer.ts';
 
-export class Holdings {
+export class ChunkserverState {
   readonly env: MarkingEnv;
   readonly settings: Settings;
   readonly bugs: Bugs;
@@ -61,7 +61,7 @@ export class Holdings {
     this.primaries.delete(handle);
     lead?.end();
     const chunk = this.chunks.get(handle);
-    if (chunk !== undefined) chunk.eligibleVersion = undefined;
+    if (chunk !== undefined) chunk.leaseEligibleVersion = undefined;
   }
 
   send(to: NodeId, message: Message): void {

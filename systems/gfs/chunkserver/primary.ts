@@ -46,7 +46,7 @@ interface Follower {
   /** The highest serial number that the replica has on disk. */
   acked: number;
   /** When the primary started waiting for a response, if it is waiting. */
-  awaitedSince: number | undefined;
+  waitingSince: number | undefined;
 }
 
 interface PendingResponse {
@@ -106,7 +106,7 @@ export class ChunkPrimary {
       installedBytes: learner ? 0 : undefined,
       hasBegun: false,
       acked: learner ? from : 0,
-      awaitedSince: owesSince,
+      waitingSince: owesSince,
     };
   }
 
@@ -165,7 +165,7 @@ export class ChunkPrimary {
     const mutations: Mutation[] = [[serial, kind, offset, client, seq, null]];
     for (const follower of this.#followers) {
       if (!follower.hasBegun) continue;
-      follower.awaitedSince ??= this.#env.now();
+      follower.waitingSince ??= this.#env.now();
       this.#send(follower.id, this.#prepareMessage(mutations));
     }
     this.#announcedCommit = this.#commitPosition;
@@ -185,7 +185,7 @@ export class ChunkPrimary {
       case 'installed':
         if (follower.installedBytes === undefined) return;
         // Reset the timeout only if the transfer advanced. A new replica that restarted reports a lower offset.
-        if (message.offset > follower.installedBytes) follower.awaitedSince = this.#env.now();
+        if (message.offset > follower.installedBytes) follower.waitingSince = this.#env.now();
         follower.installedBytes = message.offset;
         this.#sendInstall(follower);
         return;
@@ -199,9 +199,9 @@ export class ChunkPrimary {
         follower.hasBegun = true;
         if (message.serial > follower.acked) {
           follower.acked = message.serial;
-          follower.awaitedSince = this.#env.now();
+          follower.waitingSince = this.#env.now();
         }
-        if (follower.acked >= this.#chunk.last) follower.awaitedSince = undefined;
+        if (follower.acked >= this.#chunk.last) follower.waitingSince = undefined;
         this.#advanceCommit();
     }
   }
@@ -217,7 +217,7 @@ export class ChunkPrimary {
       this.#pendingResponses = this.#pendingResponses.filter((one) => !late.includes(one));
       for (const { request } of late) this.#env.reply(request, { unknown: 'a replica did not answer' });
     }
-    return this.#followers.flatMap(({ id, awaitedSince }) =>
+    return this.#followers.flatMap(({ id, waitingSince: awaitedSince }) =>
       awaitedSince !== undefined && now - awaitedSince > secondaryTimeout ? [id] : [],
     );
   }

@@ -11,7 +11,7 @@ import type { NodeId } from '../../contract.ts';
 import { concatenate } from '../bytes.ts';
 import type { FromPrimary, Handle, Mutation, RaiseVersionMessage, Session, Version } from '../messages.ts';
 import type { Chunk } from './chunk.ts';
-import type { Holdings } from './holdings.ts';
+import type { ChunkserverState } from './holdings.ts';
 import { pushId } from './push-buffer.ts';
 
 /** The chunk content that a new replica (a learner) has received from the primary so far. */
@@ -25,41 +25,41 @@ interface PartialInstall {
 }
 
 export class Replica {
-  readonly #holdings: Holdings;
+  readonly #serverState: ChunkserverState;
   readonly #pendingInstalls = new Map<Handle, PartialInstall>();
 
-  constructor(holdings: Holdings) {
-    this.#holdings = holdings;
+  constructor(holdings: ChunkserverState) {
+    this.#serverState = holdings;
   }
 
-  onRaise(master: NodeId, raise: RaiseVersionMessage): void {
+  onRaiseVersion(master: NodeId, raise: RaiseVersionMessage): void {
     const { handle, version } = raise;
-    const holdings = this.#holdings;
+    const holdings = this.#serverState;
     const chunk = holdings.chunks.get(handle);
     if (chunk !== undefined && chunk.version > version && !chunk.damaged) return;
     if (chunk?.version !== version || chunk.damaged) {
       if (!this.#raiseVersion(raise, chunk)) {
-        this.#confirmRaise(master, raise, false);
+        this.#confirmVersionRaise(master, raise, false);
         return;
       }
     }
-    holdings.chunks.get(handle)?.file.whenDurable(() => this.#confirmRaise(master, raise, true));
+    holdings.chunks.get(handle)?.file.whenDurable(() => this.#confirmVersionRaise(master, raise, true));
   }
 
   onMessage(from: NodeId, message: FromPrimary): void {
-    const chunk = this.#holdings.chunks.get(message.handle);
+    const chunk = this.#serverState.chunks.get(message.handle);
     if (chunk === undefined || chunk.damaged || chunk.version !== message.version) return;
     switch (message.type) {
       case 'begin':
         if (chunk.isAwaitingContent) return;
         // Ignore a duplicate `begin`, which would otherwise undo later mutations.
-        if (chunk.begunVersion !== message.version) {
+        if (chunk.lastBeginVersion !== message.version) {
           chunk.beginVersion(message.version, message.commit, message.last, message.tail);
         }
         this.#acknowledge(from, chunk);
         return;
       case 'prepare':
-        if (chunk.begunVersion !== message.version) return;
+        if (chunk.lastBeginVersion !== message.version) return;
         for (const mutation of message.mutations) this.#acceptMutation(from, chunk, mutation);
         chunk.commitTo(message.commit);
         this.#acknowledge(from, chunk);
@@ -75,13 +75,13 @@ export class Replica {
     { handle, version, from, how, source }: RaiseVersionMessage,
     chunk: Chunk | undefined,
   ): boolean {
-    const holdings = this.#holdings;
+    const holdings = this.#serverState;
     const isWhole = chunk !== undefined && !chunk.damaged && !chunk.isAwaitingContent;
     const isCurrent = isWhole && (chunk.version >= from || holdings.bugs.has('stale-replica-served'));
     if (isCurrent && how !== 'create' && how !== 'copy') {
       holdings.giveUpLease(handle);
       chunk.raiseVersion(version, false);
-      chunk.eligibleVersion = version;
+      chunk.leaseEligibleVersion = version;
       return true;
     }
     switch (how) {
@@ -91,7 +91,7 @@ export class Replica {
       case 'learn': {
         const renewed = holdings.createEmptyReplica(handle);
         renewed.raiseVersion(version, how === 'learn');
-        if (how === 'create') renewed.eligibleVersion = version;
+        if (how === 'create') renewed.leaseEligibleVersion = version;
         return true;
       }
       case 'copy': {
@@ -106,28 +106,28 @@ export class Replica {
           original.sessionList,
           [],
         );
-        copy.eligibleVersion = version;
+        copy.leaseEligibleVersion = version;
         return true;
       }
     }
   }
 
-  #confirmRaise(master: NodeId, { handle, version }: RaiseVersionMessage, ok: boolean): void {
-    const chunk = this.#holdings.chunks.get(handle);
+  #confirmVersionRaise(master: NodeId, { handle, version }: RaiseVersionMessage, ok: boolean): void {
+    const chunk = this.#serverState.chunks.get(handle);
     if (ok && chunk?.version !== version) return;
     const whole = ok && chunk?.isAwaitingContent === false;
-    this.#holdings.send(master, {
+    this.#serverState.send(master, {
       type: 'raised',
       handle,
       version,
-      sentAt: this.#holdings.env.now(),
+      sentAt: this.#serverState.env.now(),
       ok,
       whole,
     });
   }
 
   #acceptMutation(from: NodeId, chunk: Chunk, mutation: Mutation): void {
-    const { bugs, env, pushBuffer: pushed } = this.#holdings;
+    const { bugs, env, pushBuffer: pushed } = this.#serverState;
     const [serial, kind, offset, client, seq, data] = mutation;
     const { last, version, handle } = chunk;
     const isUnordered = bugs.has('secondaries-unordered');
@@ -138,7 +138,7 @@ export class Replica {
     }
     const bytes = kind === 'pad' ? null : (data ?? pushed.get(pushId(client, seq)) ?? null);
     if (bytes === null && kind !== 'pad') {
-      this.#holdings.send(from, { type: 'lacks', handle, version, serial });
+      this.#serverState.send(from, { type: 'lacks', handle, version, serial });
       return;
     }
     chunk.prepare([serial, kind, offset, client, seq, bytes]);
@@ -149,7 +149,7 @@ export class Replica {
     chunk.file.whenDurable(() => {
       // The version may have changed while waiting for the disk.
       if (chunk.version !== version) return;
-      this.#holdings.send(primary, { type: 'prepared', handle, version, serial: last });
+      this.#serverState.send(primary, { type: 'prepared', handle, version, serial: last });
     });
   }
 
@@ -158,7 +158,7 @@ export class Replica {
     let installing = this.#pendingInstalls.get(handle);
     if (installing?.version !== version || installing.commit !== commit || installing.size !== size) {
       if (offset !== 0) {
-        this.#holdings.send(from, { type: 'installed', handle, version, offset: 0 });
+        this.#serverState.send(from, { type: 'installed', handle, version, offset: 0 });
         return;
       }
       installing = { version, commit, size, sessions, pieces: [], length: 0 };
@@ -169,7 +169,7 @@ export class Replica {
       installing.length += data.length;
     }
     if (installing.length < size) {
-      this.#holdings.send(from, { type: 'installed', handle, version, offset: installing.length });
+      this.#serverState.send(from, { type: 'installed', handle, version, offset: installing.length });
       return;
     }
     this.#pendingInstalls.delete(handle);

@@ -13,7 +13,7 @@ export interface Lease {
 }
 
 /** Options for raising a version. */
-export interface RaiseOptions {
+export interface VersionRaiseOptions {
   /** Replicas to exclude because they did not respond to the primary. */
   readonly excludedReplicas?: readonly NodeId[];
   /** Whether to add replicas up to the configured count. */
@@ -25,13 +25,13 @@ export interface RaiseOptions {
 export interface PendingChunkCopy {
   readonly sourceHandle: Handle;
   /** Called after all replicas have confirmed the version. Returns whether the copy may replace the original chunk. */
-  readonly settled: () => 'yes' | 'wait' | 'no';
+  readonly mayReplaceOriginal: () => 'yes' | 'wait' | 'no';
   /** The change to log when the copy replaces the original chunk. */
   readonly change: MetadataChange;
 }
 
-export interface PendingRaise {
-  readonly options: RaiseOptions;
+export interface PendingVersionRaise {
+  readonly options: VersionRaiseOptions;
   version: Version;
   instructionByNode: Map<NodeId, RaiseVersionMessage['how']>;
   confirmed: Map<NodeId, { readonly sentAt: number; readonly whole: boolean }>;
@@ -41,7 +41,7 @@ export interface PendingRaise {
 
 export interface LeaseState {
   lease: Lease | undefined;
-  pendingRaise: PendingRaise | undefined;
+  pendingRaise: PendingVersionRaise | undefined;
   /** The earliest time to retry after a failed version raise. */
-  notBefore: number;
+  earliestRetryTime: number;
 }

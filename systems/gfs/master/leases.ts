@@ -18,7 +18,7 @@ import type { Bugs } from '../bugs.ts';
 import type { MarkingEnv } from '../marks.ts';
 import type { Grant, Handle, ToMaster, Version } from '../messages.ts';
 import type { Settings } from '../settings.ts';
-import type { Lease, LeaseState, PendingRaise, RaiseOptions } from './lease-state.ts';
+import type { Lease, LeaseState, PendingVersionRaise, VersionRaiseOptions } from './lease-state.ts';
 import type { Ledger } from './ledger.ts';
 import { placeCopy, placeNewChunk, placeNextVersion, type Placement } from './placement.ts';
 import type { Servers } from './servers.ts';
@@ -68,7 +68,7 @@ export class Leases {
     return this.#env.now() < lease.expires ? lease : undefined;
   }
 
-  isRaising(handle: Handle): boolean {
+  isRaisingVersion(handle: Handle): boolean {
     return this.#stateOf(handle).pendingRaise !== undefined;
   }
 
@@ -76,7 +76,7 @@ export class Leases {
   isLeased(handle: Handle): boolean {
     const { lease, pendingRaise } = this.#stateOf(handle);
     if (pendingRaise !== undefined) return true;
-    return lease === undefined ? this.#mayBeForgotten(handle) : this.#env.now() < lease.expires;
+    return lease === undefined ? this.#mayHaveUnknownLease(handle) : this.#env.now() < lease.expires;
   }
 
   /**
@@ -91,7 +91,7 @@ export class Leases {
   }
 
   /** Replaces the set of blocked chunks and revokes the leases of those newly blocked. */
-  block(handles: ReadonlySet<Handle>): void {
+  setBlockedChunks(handles: ReadonlySet<Handle>): void {
     const news = [...handles].filter((handle) => !this.#revokedChunks.has(handle));
     this.#revokedChunks = handles;
     this.#revokeLeases(news);
@@ -106,9 +106,9 @@ export class Leases {
   }
 
   /** Starts raising the chunk's version, if that is currently allowed. */
-  requestRaise(handle: Handle, wanted: RaiseOptions): void {
+  requestVersionRaise(handle: Handle, wanted: VersionRaiseOptions): void {
     const state = this.#stateOf(handle);
-    const { pendingRaise, lease, notBefore } = state;
+    const { pendingRaise, lease, earliestRetryTime: notBefore } = state;
     if (pendingRaise !== undefined || this.#revokedChunks.has(handle) || this.#env.now() < notBefore) return;
     const isHeld = this.isLeased(handle) && !this.#bugs.has('overlapping-leases');
     // Raising the version ends the lease of a primary that is alive. If the lease holder is unknown or dead, wait for
@@ -131,7 +131,7 @@ export class Leases {
     this.#raiseVersion(handle, state.pendingRaise);
   }
 
-  onRaised(from: NodeId, message: ToMaster & { readonly type: 'raised' }): void {
+  onVersionRaised(from: NodeId, message: ToMaster & { readonly type: 'raised' }): void {
     const { handle, version, ok, whole, sentAt } = message;
     const { pendingRaise } = this.#stateOf(handle);
     if (
@@ -148,10 +148,10 @@ export class Leases {
       pendingRaise.instructionByNode.delete(from);
       if (pendingRaise.options.copy === undefined) this.#servers.updateReplica(from, handle, undefined);
     }
-    this.#settleRaise(handle, pendingRaise);
+    this.#finishVersionRaise(handle, pendingRaise);
   }
 
-  onGivenUp(from: NodeId, handle: Handle, version: Version): void {
+  onLeaseGivenUp(from: NodeId, handle: Handle, version: Version): void {
     const state = this.#stateOf(handle);
     if (state.lease?.primary !== from || state.lease.version !== version) return;
     if (state.lease.expires === -Infinity) return;
@@ -163,7 +163,7 @@ export class Leases {
     const { lease } = this.#stateOf(handle);
     if (lease?.primary !== from || lease.version !== version) return;
     this.#env.reached('replica-dropped');
-    this.requestRaise(handle, { excludedReplicas: failed });
+    this.requestVersionRaise(handle, { excludedReplicas: failed });
   }
 
   /** Extends the leases of a heartbeat's sender to one full duration from now, and returns them. */
@@ -193,10 +193,10 @@ export class Leases {
     this.#revokeLeases(this.#revokedChunks);
     for (const [handle, { pendingRaise }] of this.#states) {
       if (pendingRaise === undefined) continue;
-      if (pendingRaise.phase === 'settling') this.#settleRaise(handle, pendingRaise);
+      if (pendingRaise.phase === 'settling') this.#finishVersionRaise(handle, pendingRaise);
       else if (pendingRaise.phase === 'telling') {
         if (this.#env.now() > pendingRaise.deadline) this.#raiseWithoutStragglers(handle, pendingRaise);
-        else this.#sendRaises(handle, pendingRaise);
+        else this.#sendVersionRaises(handle, pendingRaise);
       }
     }
   }
@@ -213,7 +213,7 @@ export class Leases {
       const whole = this.upToDateReplicas(handle);
       if (inForce === 0 || whole.length === 0 || whole.length >= enough || this.#isTransferInProgress(handle))
         continue;
-      this.requestRaise(handle, { replicate: true });
+      this.requestVersionRaise(handle, { replicate: true });
       if (this.#stateOf(handle).pendingRaise !== undefined) under++;
     }
   }
@@ -222,7 +222,7 @@ export class Leases {
   upToDateReplicas(handle: Handle): readonly (readonly [NodeId, { readonly version: Version }])[] {
     const { inForce } = this.#versionsOf(handle);
     return this.#servers
-      .holders(handle)
+      .liveReplicasOf(handle)
       .filter(
         ([, { version, state }]) =>
           state === 'whole' && (version >= inForce || this.#bugs.has('stale-replica-served')),
@@ -243,7 +243,7 @@ export class Leases {
     return lease.learners.some((id) => this.#servers.isAlive(id) && !whole.includes(id));
   }
 
-  #placementFor(handle: Handle, wanted: RaiseOptions): Placement {
+  #placementFor(handle: Handle, wanted: VersionRaiseOptions): Placement {
     const { replicas } = this.#settings;
     if (wanted.copy !== undefined) {
       const lease = this.usableLease(wanted.copy.sourceHandle);
@@ -254,9 +254,9 @@ export class Leases {
     return placeNextVersion(this.#servers, replicas, current, wanted);
   }
 
-  #raiseVersion(handle: Handle, raising: PendingRaise): void {
+  #raiseVersion(handle: Handle, raising: PendingVersionRaise): void {
     const { raised, inForce } = this.#versionsOf(handle);
-    raising.version = Math.max(raised, inForce, this.#servers.highest(handle)) + 1;
+    raising.version = Math.max(raised, inForce, this.#servers.highestVersion(handle)) + 1;
     raising.confirmed = new Map();
     raising.phase = 'logging';
     this.#env.reached('version-raised');
@@ -265,11 +265,14 @@ export class Leases {
       if (this.#stateOf(handle).pendingRaise !== raising) return;
       raising.phase = 'telling';
       raising.deadline = this.#env.now() + this.#settings.secondaryTimeout;
-      this.#sendRaises(handle, raising);
+      this.#sendVersionRaises(handle, raising);
     });
   }
 
-  #sendRaises(handle: Handle, { version, instructionByNode, confirmed, options }: PendingRaise): void {
+  #sendVersionRaises(
+    handle: Handle,
+    { version, instructionByNode, confirmed, options }: PendingVersionRaise,
+  ): void {
     const { inForce: from } = this.#versionsOf(handle);
     for (const [id, how] of instructionByNode) {
       if (confirmed.has(id)) continue;
@@ -279,11 +282,11 @@ export class Leases {
   }
 
   /** Raises a higher version without the replicas that did not confirm in time. */
-  #raiseWithoutStragglers(handle: Handle, raising: PendingRaise): void {
+  #raiseWithoutStragglers(handle: Handle, raising: PendingVersionRaise): void {
     const { instructionByNode, confirmed } = raising;
     const whole = [...confirmed].filter(([, { whole }]) => whole);
     if (whole.length === 0) {
-      this.#abandonRaise(handle);
+      this.#abandonVersionRaise(handle);
       return;
     }
     this.#env.reached('raise-narrowed');
@@ -291,20 +294,20 @@ export class Leases {
     this.#raiseVersion(handle, raising);
   }
 
-  #abandonRaise(handle: Handle): void {
+  #abandonVersionRaise(handle: Handle): void {
     const state = this.#stateOf(handle);
     // If the raise was for a copy, abandon the copy, because no file will ever reference it.
     if (state.pendingRaise?.options.copy !== undefined) this.#ledger.record(['abandon', handle]);
     state.pendingRaise = undefined;
-    state.notBefore = this.#env.now() + this.#settings.resend;
+    state.earliestRetryTime = this.#env.now() + this.#settings.resend;
     this.#onChange();
   }
 
-  #settleRaise(handle: Handle, raising: PendingRaise): void {
+  #finishVersionRaise(handle: Handle, raising: PendingVersionRaise): void {
     const { instructionByNode, confirmed, options } = raising;
     if (confirmed.size < instructionByNode.size) return;
     if (![...confirmed.values()].some(({ whole }) => whole)) {
-      this.#abandonRaise(handle);
+      this.#abandonVersionRaise(handle);
       return;
     }
     raising.phase = 'settling';
@@ -314,10 +317,10 @@ export class Leases {
       this.#env.reached('lease-waited-out');
       return;
     }
-    const may = options.copy?.settled() ?? 'yes';
+    const may = options.copy?.mayReplaceOriginal() ?? 'yes';
     if (may === 'wait') return;
     if (may === 'no') {
-      this.#abandonRaise(handle);
+      this.#abandonVersionRaise(handle);
       return;
     }
     raising.phase = 'coming-into-force';
@@ -330,7 +333,7 @@ export class Leases {
     this.#ledger.log.whenDurable(() => this.#grantLease(handle, raising));
   }
 
-  #grantLease(handle: Handle, { version, confirmed }: PendingRaise): void {
+  #grantLease(handle: Handle, { version, confirmed }: PendingVersionRaise): void {
     const state = this.#stateOf(handle);
     const whole = [...confirmed].flatMap(([id, { whole }]) => (whole ? [id] : []));
     const learners = [...confirmed.keys()].filter((id) => !whole.includes(id));
@@ -361,7 +364,7 @@ export class Leases {
     this.#onChange();
   }
 
-  #mayBeForgotten(handle: Handle): boolean {
+  #mayHaveUnknownLease(handle: Handle): boolean {
     return this.#versionsOf(handle).inForce > 0 && this.#env.now() < this.#graceUntil;
   }
 
@@ -372,7 +375,7 @@ export class Leases {
   #stateOf(handle: Handle): LeaseState {
     let state = this.#states.get(handle);
     if (state === undefined) {
-      state = { lease: undefined, pendingRaise: undefined, notBefore: 0 };
+      state = { lease: undefined, pendingRaise: undefined, earliestRetryTime: 0 };
       this.#states.set(handle, state);
     }
     return state;

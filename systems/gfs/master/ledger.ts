@@ -37,7 +37,7 @@ export class Ledger {
       this.#env.log('truncated the incomplete end of the operation log', { bytes: torn });
       this.#env.reached('torn-tail');
     }
-    if (this.log.last > 0) this.#env.reached('recovered');
+    if (this.log.lastIndex > 0) this.#env.reached('recovered');
   }
 
   record(change: MetadataChange, by?: LastResponse): void {
@@ -46,14 +46,14 @@ export class Ledger {
     this.tables.apply(record);
     if (isVersion && this.#bugs.has('version-not-persisted')) return;
     this.log.append(by === undefined ? { change: [...change] } : { change: [...change], by: [...by] });
-    if (this.log.sinceCheckpoint >= this.#settings.checkpointEvery && !this.log.isCheckpointing) {
+    if (this.log.recordsSinceCheckpoint >= this.#settings.checkpointEvery && !this.log.isCheckpointing) {
       this.log.checkpoint(this.tables.dump());
     }
   }
 
   /** Handles a disk completion. Returns false if the token does not belong to the log. */
-  completed(token: DiskToken): boolean {
-    const what = this.log.completed(token);
+  onDiskCompletion(token: DiskToken): boolean {
+    const what = this.log.onDiskCompletion(token);
     if (what === 'checkpoint') this.#env.reached('checkpoint');
     return what !== undefined;
   }

@@ -69,7 +69,7 @@ export class Lookups {
   }
 
   /** The chunks whose leases must be revoked because a copy is about to replace them in a file. */
-  get beingReplaced(): readonly Handle[] {
+  get chunksBeingReplaced(): readonly Handle[] {
     return this.#copies.flatMap(({ shared, copy }) => (this.#confirmedCopies.has(copy) ? [shared] : []));
   }
 
@@ -107,7 +107,7 @@ export class Lookups {
     const location =
       isMutation || this.#settings.strong ? this.#leaseLocation(handle) : this.#locationOf(handle);
     if (location === undefined) {
-      this.#leases.requestRaise(handle, {});
+      this.#leases.requestVersionRaise(handle, {});
       return false;
     }
     const count = tables.files.get(path)?.length ?? 0;
@@ -132,17 +132,17 @@ export class Lookups {
   /** Starts copying a shared chunk so that the file gets its own. */
   #copySharedChunk(path: string, index: number, shared: Handle): void {
     const isUnderWay = this.#copies.some((copy) => copy.path === path && copy.index === index);
-    if (isUnderWay && this.#leases.isRaising(this.#copyFor(path, index))) return;
+    if (isUnderWay && this.#leases.isRaisingVersion(this.#copyFor(path, index))) return;
     this.#copies = this.#copies.filter((copy) => copy.path !== path || copy.index !== index);
     if (this.#leases.usableLease(shared) === undefined) {
-      this.#leases.requestRaise(shared, {});
+      this.#leases.requestVersionRaise(shared, {});
       return;
     }
     const copy = this.#ledger.tables.nextHandle;
-    this.#leases.requestRaise(copy, {
+    this.#leases.requestVersionRaise(copy, {
       copy: {
         sourceHandle: shared,
-        settled: () => {
+        mayReplaceOriginal: () => {
           const answer = this.#mayReplaceShared(path, index, shared);
           if (answer === 'wait') this.#confirmedCopies.add(copy);
           else this.#confirmedCopies.delete(copy);
@@ -152,7 +152,7 @@ export class Lookups {
         change: ['own', path, index, shared, copy],
       },
     });
-    if (this.#leases.isRaising(copy)) this.#copies.push({ path, index, shared, copy });
+    if (this.#leases.isRaisingVersion(copy)) this.#copies.push({ path, index, shared, copy });
   }
 
   /**

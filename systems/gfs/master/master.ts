@@ -102,7 +102,7 @@ export class Master implements Node {
 
   onDisk({ token, error }: DiskCompletion): void {
     if (error !== undefined) this.#env.halt(`the disk failed: ${error}`);
-    else this.ledger.completed(token);
+    else this.ledger.onDiskCompletion(token);
     this.#afterChange();
   }
 
@@ -116,9 +116,9 @@ export class Master implements Node {
       role: 'master',
       term: tables.epoch,
       leader: this.#env.id,
-      logEnd: log.last,
-      commit: log.durable,
-      applied: log.durable,
+      logEnd: log.lastIndex,
+      commit: log.durableIndex,
+      applied: log.durableIndex,
       facts: { leases: Object.fromEntries(leases.slice(-MAX_LEASES)) },
     };
   }
@@ -139,10 +139,10 @@ export class Master implements Node {
         return;
       }
       case 'raised':
-        this.leases.onRaised(from, message);
+        this.leases.onVersionRaised(from, message);
         return;
       case 'given-up':
-        this.leases.onGivenUp(from, message.handle, message.version);
+        this.leases.onLeaseGivenUp(from, message.handle, message.version);
         return;
       case 'drop':
         this.leases.onDrop(from, message);
@@ -165,7 +165,7 @@ export class Master implements Node {
   #afterChange(): void {
     if (!this.#isChanged) return;
     this.#isChanged = false;
-    this.#names.advance(this.#lookups.beingReplaced);
+    this.#names.advance(this.#lookups.chunksBeingReplaced);
     this.#lookups.advance();
   }
 }

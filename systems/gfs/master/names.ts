@@ -73,7 +73,7 @@ export class Names {
       for (const handle of needed) blocked.add(handle);
       return true;
     });
-    this.#leases.block(blocked);
+    this.#leases.setBlockedChunks(blocked);
   }
 
   /** Returns the chunks that must have no lease before the change can be applied. */
@@ -87,7 +87,7 @@ export class Names {
 
   #applyChange({ request, attempt, change }: PendingNameChange): void {
     const { client, seq } = change;
-    const [lastSeq, lastOutcome] = this.#ledger.tables.answered.get(client) ?? [0, ''];
+    const [lastSeq, lastOutcome] = this.#ledger.tables.lastResponseByClient.get(client) ?? [0, ''];
     if (lastSeq >= seq) {
       this.#env.reached('dedup-hit');
       this.#answer(request, lastSeq > seq ? { refused: 'late' } : responseOf(lastOutcome));

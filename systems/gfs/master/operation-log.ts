@@ -40,16 +40,16 @@ export class OperationLog {
     this.#options = options;
   }
 
-  get last(): number {
+  get lastIndex(): number {
     return this.#lastIndex;
   }
 
-  get durable(): number {
+  get durableIndex(): number {
     return this.#durableIndex;
   }
 
   /** The number of records since the latest checkpoint was started. */
-  get sinceCheckpoint(): number {
+  get recordsSinceCheckpoint(): number {
     return this.#lastIndex - (this.#pendingCheckpoint?.index ?? this.#checkpointIndex);
   }
 
@@ -91,7 +91,7 @@ export class OperationLog {
     if (this.#pendingWrite === undefined) this.#sync();
   }
 
-  /** Calls `then` once everything appended so far is durable, either immediately or from `completed`. */
+  /** Calls `then` once everything appended so far is durable, either immediately or from `onDiskCompletion`. */
   whenDurable(then: () => void): void {
     if (this.#durableIndex === this.#lastIndex) then();
     else this.#waiting.push({ index: this.#lastIndex, then });
@@ -110,7 +110,7 @@ export class OperationLog {
   }
 
   /** Handles a disk completion. Returns what became durable, or undefined if the token does not belong to this log. */
-  completed(token: DiskToken): 'records' | 'checkpoint' | undefined {
+  onDiskCompletion(token: DiskToken): 'records' | 'checkpoint' | undefined {
     if (token === this.#pendingCheckpoint?.token) {
       this.#truncateUpTo(this.#pendingCheckpoint.index);
       this.#pendingCheckpoint = undefined;

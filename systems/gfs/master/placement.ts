@@ -1,7 +1,7 @@
 /** Chooses the chunkservers that take part in a chunk's next version, and how each one gets the content. */
 import type { NodeId } from '../../contract.ts';
 import type { RaiseVersionMessage } from '../messages.ts';
-import type { RaiseOptions } from './lease-state.ts';
+import type { VersionRaiseOptions } from './lease-state.ts';
 import type { Servers } from './servers.ts';
 
 export type Placement = Map<NodeId, RaiseVersionMessage['how']>;
@@ -27,7 +27,7 @@ export function placeNextVersion(
   servers: Servers,
   replicas: number,
   current: readonly NodeId[],
-  { excludedReplicas = [], replicate }: RaiseOptions,
+  { excludedReplicas = [], replicate }: VersionRaiseOptions,
 ): Placement {
   const placement: Placement = new Map();
   for (const id of current) if (!excludedReplicas.includes(id)) placement.set(id, 'hold');

@@ -44,7 +44,7 @@ export class Servers {
   }
 
   /** Returns the live chunkservers that have a replica of the chunk. */
-  holders(handle: Handle): readonly (readonly [NodeId, ReplicaState])[] {
+  liveReplicasOf(handle: Handle): readonly (readonly [NodeId, ReplicaState])[] {
     return this.liveServers.flatMap((id) => {
       const held = this.#replicas.get(id)?.get(handle);
       return held === undefined ? [] : [[id, held] as const];
@@ -52,7 +52,7 @@ export class Servers {
   }
 
   /** Returns the highest version among the chunk's known replicas, including those on dead chunkservers. */
-  highest(handle: Handle): Version {
+  highestVersion(handle: Handle): Version {
     return Math.max(0, ...[...this.#replicas.values()].map((held) => held.get(handle)?.version ?? 0));
   }
 

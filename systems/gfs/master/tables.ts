@@ -55,7 +55,7 @@ export class Tables {
   readonly files = new Map<string, ChunkHandles>();
   readonly chunks = new Map<Handle, ChunkRow>();
   trash: { readonly at: number; readonly chunks: ChunkHandles }[] = [];
-  readonly answered = new Map<ClientId, readonly [seq: number, outcome: string]>();
+  readonly lastResponseByClient = new Map<ClientId, readonly [seq: number, outcome: string]>();
 
   /** Applies a record without validating it, because the master logs only valid changes. */
   apply({ change, by }: LogRecord): void {
@@ -128,7 +128,7 @@ export class Tables {
         shares,
       ]),
       trash: this.trash.map(({ at, chunks }) => [at, [...chunks]]),
-      answered: [...this.answered].map(([client, [seq, outcome]]) => [client, seq, outcome]),
+      answered: [...this.lastResponseByClient].map(([client, [seq, outcome]]) => [client, seq, outcome]),
     };
   }
 
@@ -184,9 +184,10 @@ export class Tables {
   }
 
   #rememberResponse([client, seq, outcome]: LastResponse): void {
-    this.answered.delete(client);
-    this.answered.set(client, [seq, outcome]);
-    if (this.answered.size > MAX_REMEMBERED_CLIENTS) this.answered.delete(this.answered.keys().next().value!);
+    this.lastResponseByClient.delete(client);
+    this.lastResponseByClient.set(client, [seq, outcome]);
+    if (this.lastResponseByClient.size > MAX_REMEMBERED_CLIENTS)
+      this.lastResponseByClient.delete(this.lastResponseByClient.keys().next().value!);
   }
 }
 

@@ -81,7 +81,7 @@ export class Transcript extends TranscriptPlayer {
       return `${id} master epoch ${epoch}, ${files.size} files, ${chunks.size} chunks, leases${leases.join('')}`;
     }
     if (!(node instanceof Chunkserver)) return `${id} is down`;
-    const { chunks, primaries: leads } = node.holdings;
+    const { chunks, primaries: leads } = node.serverState;
     const held = [...chunks.values()].map((chunk) => {
       const { handle, version, commit, last, length } = chunk;
       const state = chunk.damaged ? ' damaged' : chunk.isAwaitingContent ? ' learning' : '';

@@ -108,7 +108,7 @@ class PrimaryBackupFuzz extends Fuzz {
         this.cluster.partition([primary], [this.nodeWithRole('backup')]);
         return true;
       case 'isolatePrimary':
-        this.cutOff([primary]);
+        this.isolateNodes([primary]);
         return true;
       case 'crashPrimary':
         this.crash(primary);

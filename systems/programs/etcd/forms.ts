@@ -5,7 +5,7 @@ import { toBase64, fieldOf, revisionOf, type Request } from './requests.ts';
 export type SendRequest = (request: Request) => Promise<Json>;
 
 /** Sends a request, and resolves with the response that the plain request would have had. */
-type Form = (request: Request, send: SendRequest, random: () => number) => Promise<Json>;
+type RequestForm = (request: Request, send: SendRequest, random: () => number) => Promise<Json>;
 
 const [RANGE, PUT, DELETE, TXN] = ['/v3/kv/range', '/v3/kv/put', '/v3/kv/deleterange', '/v3/kv/txn'];
 const LEASE_GRANT_PATH = '/v3/lease/grant';
@@ -32,7 +32,7 @@ const withBodyFields = ({ path, body }: Request, fields: { readonly [name: strin
 });
 
 /** Wraps a key-value request in a transaction, followed by the steps in `others`. */
-function wrapInTransaction(branch: 'success' | 'failure', others: readonly Json[] = []): Form {
+function wrapInTransaction(branch: 'success' | 'failure', others: readonly Json[] = []): RequestForm {
   return async ({ path, body }, send) => {
     if (!Object.hasOwn(STEP_FIELDS_BY_PATH, path)) return send({ path, body });
     const [step, result] = STEP_FIELDS_BY_PATH[path]!;
@@ -44,7 +44,7 @@ function wrapInTransaction(branch: 'success' | 'failure', others: readonly Json[
   };
 }
 
-const FORMS: { readonly [name: string]: Form } = {
+const FORMS: { readonly [name: string]: RequestForm } = {
   plain: (request, send) => send(request),
   transaction: wrapInTransaction('success'),
   'else-branch': wrapInTransaction('failure'),
@@ -80,7 +80,7 @@ const FORMS: { readonly [name: string]: Form } = {
 
 export const FORM_NAMES = Object.keys(FORMS);
 /** The forms that never make a request fail. */
-export const TRANSPARENT_FORMS = FORM_NAMES.filter((name) => name !== 'beside-history');
+export const NON_FAILING_FORMS = FORM_NAMES.filter((name) => name !== 'beside-history');
 
 /** Parses the option `requests`. */
 export function formNames(option: string): readonly string[] {

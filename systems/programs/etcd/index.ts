@@ -6,7 +6,7 @@ import { STORE_OBJECTS } from '../kit/store.ts';
 import { isAtLeast } from '../kit/version.ts';
 import { actions } from './actions.ts';
 import { EtcdAdapter } from './client.ts';
-import { FORM_NAMES, formNames, TRANSPARENT_FORMS } from './forms.ts';
+import { FORM_NAMES, formNames, NON_FAILING_FORMS } from './forms.ts';
 import { CLIENT_PORT, enableAuth } from './gateway.ts';
 import { allHaveLeader, statusOf } from './status.ts';
 
@@ -46,7 +46,7 @@ export const system: ProgramSystem = {
       about: `how clients send requests: all, or some of ${FORM_NAMES.join(', ')}, separated by commas`,
       kind: 'text',
       default: 'plain',
-      alternatives: ['plain', TRANSPARENT_FORMS.join(',')],
+      alternatives: ['plain', NON_FAILING_FORMS.join(',')],
     },
     locks: {
       about:

@@ -65,7 +65,7 @@ export async function performOnStream(
         asksForProgress,
       });
       attempt.onAbort(() => opened.close());
-      await opened.created;
+      await opened.whenCreated;
       attempt.connected();
       streams().set(key, opened);
       return { kind: 'ok' };
@@ -92,7 +92,7 @@ interface WatchOptions {
 class WatchStream {
   readonly node: NodeId;
   /** Resolves when the member has created the watch. */
-  readonly created: Promise<void>;
+  readonly whenCreated: Promise<void>;
   readonly #request: ClientRequest;
   #response: IncomingMessage | undefined;
   #items: Json[] = [];
@@ -110,7 +110,7 @@ class WatchStream {
     const body = { create_request: { ...range, progress_notify: true } };
     const { body: text, ...message } = httpRequest(env, node, { path: '/v3/watch', body }, token);
     this.#request = request({ ...env.reach(node, CLIENT_PORT), ...message, agent: false });
-    this.created = new Promise((resolve, reject) => {
+    this.whenCreated = new Promise((resolve, reject) => {
       const ended = (error: Error): void => {
         this.#read();
         this.#endStream({ ended: true });

@@ -21,7 +21,7 @@ export class Connections<Key, Connection> {
   /** The connection is closed if the attempt is aborted, so a late reply is never taken for the next one. */
   async use(key: Key, attempt: Attempt): Promise<Connection> {
     const entry = this.#entries.get(key) ?? this.#open(key);
-    const connection = await entry.opening;
+    const connection = await entry.openPromise;
     attempt.onAbort(() => this.#discard(key, entry));
     attempt.connected();
     return connection;
@@ -42,9 +42,9 @@ export class Connections<Key, Connection> {
 
   #open(key: Key): ConnectionEntry<Connection> {
     const discard = (): void => this.#discard(key, entry);
-    const entry: ConnectionEntry<Connection> = { opening: this.#connector.open(key, discard) };
+    const entry: ConnectionEntry<Connection> = { openPromise: this.#connector.open(key, discard) };
     this.#entries.set(key, entry);
-    entry.opening.then((connection) => (entry.open = { connection }), discard);
+    entry.openPromise.then((connection) => (entry.open = { connection }), discard);
     return entry;
   }
 
@@ -52,7 +52,7 @@ export class Connections<Key, Connection> {
     if (this.#entries.get(key) !== entry) return;
     this.#entries.delete(key);
     if (entry.open !== undefined) return this.#connector.close(entry.open.connection);
-    entry.opening.then(
+    entry.openPromise.then(
       (connection) => this.#connector.close(connection),
       () => undefined,
     );
@@ -60,6 +60,6 @@ export class Connections<Key, Connection> {
 }
 
 interface ConnectionEntry<Connection> {
-  readonly opening: Promise<Connection>;
+  readonly openPromise: Promise<Connection>;
   open?: { readonly connection: Connection };
 }

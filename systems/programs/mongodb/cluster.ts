@@ -7,7 +7,7 @@ import { COLLECTIONS } from './client.ts';
 import { runCommand, databaseOf, MONGODB_PORT, type Document, type MongoError } from './library.ts';
 
 /** How long each command is repeated while the servers start and elect primaries, ms. */
-const FORMING_TIMEOUT = 120_000;
+const CLUSTER_SETUP_TIMEOUT_MS = 120_000;
 /** Errors that mean that an earlier attempt of the same command succeeded. */
 const ALREADY_DONE_ERRORS = ['AlreadyInitialized', 'NamespaceExists'];
 
@@ -67,7 +67,7 @@ export async function formCluster(env: ProgramEnv, options: OptionValues): Promi
 }
 
 /** Before release 4.4, a transaction cannot create a collection. `timeout` is in ms. */
-export async function createCollections(env: ProgramEnv, timeout = FORMING_TIMEOUT): Promise<void> {
+export async function createCollections(env: ProgramEnv, timeout = CLUSTER_SETUP_TIMEOUT_MS): Promise<void> {
   for (const create of COLLECTIONS)
     await sendUntilAccepted(
       env,
@@ -84,7 +84,7 @@ async function sendUntilAccepted(
   nodes: readonly NodeId[],
   document: Document,
   database = 'admin',
-  timeout = FORMING_TIMEOUT,
+  timeout = CLUSTER_SETUP_TIMEOUT_MS,
 ): Promise<void> {
   const deadline = env.now() + timeout;
   for (let tries = 0; ; tries++) {

@@ -164,7 +164,7 @@ function mongodCommand(node: ProgramNode, ...role: readonly string[]): Command {
       '--wiredTigerEngineConfigString=log=(prealloc=false,file_max=10MB)',
       // Limit how long the transaction of a disconnected client can lock documents.
       '--setParameter=transactionLifetimeLimitSeconds=10',
-      ...shortShutdown(node, 'shutdownTimeoutMillisForSignaledShutdown'),
+      ...fastShutdownArguments(node, 'shutdownTimeoutMillisForSignaledShutdown'),
     ],
   };
 }
@@ -176,13 +176,13 @@ function mongosCommand(node: ProgramNode): Command {
       'mongos',
       ...commonArguments(node),
       `--configdb=${CONFIG_SET}/${members.join(',')}`,
-      ...shortShutdown(node, 'mongosShutdownTimeoutMillisForSignaledShutdown'),
+      ...fastShutdownArguments(node, 'mongosShutdownTimeoutMillisForSignaledShutdown'),
     ],
   };
 }
 
 /** Since 5.0, a server by default keeps running for 15 s after SIGTERM, which is longer than a shutdown may take. */
-function shortShutdown({ version }: ProgramNode, parameter: string): readonly string[] {
+function fastShutdownArguments({ version }: ProgramNode, parameter: string): readonly string[] {
   return isAtLeast(version, '5') ? [`--setParameter=${parameter}=1000`] : [];
 }
 

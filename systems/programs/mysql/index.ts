@@ -5,7 +5,7 @@
 import type { NodeId } from '../../contract.ts';
 import type { ProgramEnv } from '../../program.ts';
 import { mysql } from '../sql/mysql/index.ts';
-import { NEED_RETURNING } from '../sql/mysql/store.ts';
+import { OPERATIONS_NEEDING_RETURNING } from '../sql/mysql/store.ts';
 import { OPERATIONS } from '../sql/operations.ts';
 import type { Settings } from '../sql/settings.ts';
 import {
@@ -89,7 +89,7 @@ const mysqlServer: Server = {
 
 export const system = withSqlClient(mysqlServer, {
   dialect: mysql,
-  operations: OPERATIONS.filter((f) => !NEED_RETURNING.includes(f)),
+  operations: OPERATIONS.filter((f) => !OPERATIONS_NEEDING_RETURNING.includes(f)),
   settingsOf: (options) => ({
     ...settingsFrom(options),
     login: mysql.login,

@@ -16,7 +16,7 @@ const BINARY_FOLDERS = ['/usr/lib/rabbitmq/bin'];
 /** The Erlang cookie, which authenticates brokers and command-line tools. */
 const ERLANG_COOKIE = 'FAULTLINE';
 /** Timeout for forming the cluster, in ms. Each broker needs about 30 s of CPU time to start. */
-const START_LIMIT = 180_000;
+const STARTUP_TIMEOUT_MS = 180_000;
 /** The brokers' internal name for the queue of the first key. */
 const FIRST_QUEUE = '%2F_k1';
 
@@ -29,7 +29,7 @@ export const system: ProgramSystem = {
   operations: ['enqueue', 'dequeue'],
   bugs: {},
   // Only a command on a broker can tell which node leads a queue.
-  attach: { ports: [AMQP_PORT, TLS_PORT], options: ['queues'], hooks: { ready: acceptLogins } },
+  attach: { ports: [AMQP_PORT, TLS_PORT], options: ['queues'], hooks: { ready: allAcceptLogins } },
   options: {
     queues: {
       about: 'quorum: replicated with Raft; mirrored: classic mirrored queues (before 4.0)',
@@ -54,7 +54,7 @@ export const system: ProgramSystem = {
       { name: 'rabbitmqctl', first: BINARY_FOLDERS, package: 'rabbitmq-server' },
       { name: 'erl_call', inRelease: ['lib/erlang/bin'], package: 'erlang-base', isTool: true },
     ],
-    within: START_LIMIT,
+    within: STARTUP_TIMEOUT_MS,
     user: 'rabbitmq',
     async setup(_, run) {
       // Erlang rejects a cookie file that other users can read.
@@ -77,10 +77,10 @@ export const system: ProgramSystem = {
     }),
     async settle(env, runOn, options) {
       if (options['queues'] !== 'mirrored' && options['partitions'] === 'ignore') return;
-      const deadline = env.now() + START_LIMIT;
+      const deadline = env.now() + STARTUP_TIMEOUT_MS;
       while (!(await isCluster(env.nodes, runOn)) && env.now() < deadline) await sleep(500);
       const first = env.nodes[0]!;
-      const problem = removedOption(
+      const problem = unsupportedOptionReason(
         options,
         JSON.parse(await evalOnBroker(first, runOn, 'rabbit_misc version []')) as string,
       );
@@ -92,7 +92,7 @@ export const system: ProgramSystem = {
       const words = ['-n', nameOf(first), 'set_policy', 'mirrored', '.*', policy, '--apply-to', 'queues'];
       await runOn(first, { argv: ['rabbitmqctl', ...words], env: { HOME } });
     },
-    ready: async (env, nodes, runOn) => (await isCluster(nodes, runOn)) && acceptLogins(env, nodes),
+    ready: async (env, nodes, runOn) => (await isCluster(nodes, runOn)) && allAcceptLogins(env, nodes),
     async status(env, node, runOn) {
       const said = await evalOnBroker(node, runOn, `ra_leaderboard lookup_leader ['${FIRST_QUEUE}']`);
       const leader = env.nodes.find((other) => said.includes(nameOf(other))) ?? null;
@@ -104,7 +104,7 @@ export const system: ProgramSystem = {
 };
 
 /** Returns why the release cannot apply an option. Only a running broker knows its version quickly. */
-function removedOption({ queues, partitions }: OptionValues, version: string): string | undefined {
+function unsupportedOptionReason({ queues, partitions }: OptionValues, version: string): string | undefined {
   if (queues === 'mirrored' && isAtLeast(version, '4'))
     return `RabbitMQ ${version} has no mirrored queues; set \`queues: quorum\`, or pass a 3.x release with --bin`;
   if (partitions !== 'ignore' && isAtLeast(version, '4.3'))
@@ -112,7 +112,7 @@ function removedOption({ queues, partitions }: OptionValues, version: string): s
   return undefined;
 }
 
-async function acceptLogins(env: ProgramEnv, nodes: readonly NodeId[]): Promise<boolean> {
+async function allAcceptLogins(env: ProgramEnv, nodes: readonly NodeId[]): Promise<boolean> {
   await Promise.all(nodes.map(async (node) => closeConnection(await connectToBroker(env, node))));
   return true;
 }

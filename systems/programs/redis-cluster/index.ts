@@ -31,7 +31,7 @@ import { ClusterRoute } from './route.ts';
 /** The cluster bus port, at a fixed offset from the client port. */
 const BUS_PORT = REDIS_PORT + 10_000;
 /** How long to wait for the servers to respond before creating the cluster, in ms. */
-const START_LIMIT = 60_000;
+const STARTUP_TIMEOUT_MS = 60_000;
 
 export const system: ProgramSystem = {
   name: 'redis-cluster',
@@ -84,7 +84,7 @@ export const system: ProgramSystem = {
       ],
     }),
     async settle(env, runOn) {
-      const deadline = env.now() + START_LIMIT;
+      const deadline = env.now() + STARTUP_TIMEOUT_MS;
       while (!(await answersPing(env, env.nodes)) && env.now() < deadline) await sleep(50);
       const addresses = env.nodes.map((node) => `${env.reach(node, REDIS_PORT).host}:${REDIS_PORT}`);
       const create = ['redis-cli', '--cluster', 'create', ...addresses];

@@ -6,10 +6,10 @@ import { sendCommand, findNodeByAddress } from '../redis/probes.ts';
 import { ErrorReply, type RespValue } from '../wire/resp.ts';
 
 /** How long a slot stays in migration before and after its keys move, so that clients meet both states, in ms. */
-const STEP_PAUSE = 100;
+const MIGRATION_STEP_DELAY_MS = 100;
 /** Timeouts of one MIGRATE and of an atomic migration, in ms. */
 const MIGRATE_TIMEOUT = 2000;
-const ATOMIC_TIMEOUT = 10_000;
+const ATOMIC_MIGRATION_TIMEOUT_MS = 10_000;
 /**
  * Matches a master in the reply to CLUSTER NODES: its ID, host and port. It must own slots, because a new replica is
  * listed as a master until gossip corrects that.
@@ -62,14 +62,14 @@ async function chooseSlotMove(env: ProgramEnv, node: NodeId): Promise<SlotMove> 
 async function migrateKeys(env: ProgramEnv, { slot, source, target, others }: SlotMove): Promise<void> {
   await send(env, target.node, 'cluster', 'setslot', slot, 'importing', source.id);
   await send(env, source.node, 'cluster', 'setslot', slot, 'migrating', target.id);
-  await sleep(STEP_PAUSE);
+  await sleep(MIGRATION_STEP_DELAY_MS);
   const migrate = ['migrate', target.host, target.port, '', '0', String(MIGRATE_TIMEOUT), 'keys'];
   for (;;) {
     const keys = (await send(env, source.node, 'cluster', 'getkeysinslot', slot, '4')) as readonly string[];
     if (keys.length === 0) break;
     await send(env, source.node, ...migrate, ...keys);
   }
-  await sleep(STEP_PAUSE);
+  await sleep(MIGRATION_STEP_DELAY_MS);
   for (const { node } of [target, source, ...others])
     await send(env, node, 'cluster', 'setslot', slot, 'node', target.id);
 }
@@ -94,11 +94,15 @@ async function migrateAtomically(env: ProgramEnv, move: SlotMove): Promise<void>
       send(env, source.node, 'cluster', 'migrateslots', 'slotsrange', slot, slot, 'node', target.id),
     ));
   if (!isStarted) return migrateKeys(env, move);
-  for (const deadline = env.now() + ATOMIC_TIMEOUT; env.now() < deadline; await sleep(STEP_PAUSE)) {
+  for (
+    const deadline = env.now() + ATOMIC_MIGRATION_TIMEOUT_MS;
+    env.now() < deadline;
+    await sleep(MIGRATION_STEP_DELAY_MS)
+  ) {
     const reply = await sendCommand(env, source.node, ['exists', key]);
     if (reply instanceof ErrorReply && reply.message.startsWith('MOVED')) return;
   }
-  throw new Error(`${source.node} still serves slot ${slot} after ${ATOMIC_TIMEOUT / 1000} s`);
+  throw new Error(`${source.node} still serves slot ${slot} after ${ATOMIC_MIGRATION_TIMEOUT_MS / 1000} s`);
 }
 
 function slotMoveAction(about: string, migrate: (env: ProgramEnv, move: SlotMove) => Promise<void>): Action {

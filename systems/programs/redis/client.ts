@@ -51,7 +51,7 @@ export class RedisAdapter implements Adapter {
   readonly #name = newClientName();
   readonly #connections: Connections<NodeId, Resp>;
   /** Nodes that have been asked. If one of them has no connection now, it may no longer be the master. */
-  readonly #askedNodes = new Set<NodeId>();
+  readonly #contactedNodes = new Set<NodeId>();
 
   constructor(env: ProgramEnv, route: Route, { options, confirmation }: RedisClientOptions) {
     this.#env = env;
@@ -126,12 +126,12 @@ export class RedisAdapter implements Adapter {
 
   async #nodeFor(key: string): Promise<NodeId> {
     let node = await this.#route.nodeFor(key);
-    if (!this.#connections.has(node) && this.#askedNodes.delete(node)) {
+    if (!this.#connections.has(node) && this.#contactedNodes.delete(node)) {
       // A master that is demoted closes its client connections.
       this.#route.forget(key, 'closed');
       node = await this.#route.nodeFor(key);
     }
-    this.#askedNodes.add(node);
+    this.#contactedNodes.add(node);
     return node;
   }
 }

@@ -7,7 +7,7 @@ import { EXEC_CONFLICT } from './errors.ts';
 import { synonymsOf } from './synonyms.ts';
 
 /** `prefix` is that of a run on a running server. */
-type Form = (words: CommandWords, draw: (count: number) => number, prefix?: string) => Batch;
+type CommandForm = (words: CommandWords, draw: (count: number) => number, prefix?: string) => Batch;
 
 const LUA_CALL = 'return redis.call(ARGV[1], KEYS[1], unpack(ARGV, 2))';
 /**
@@ -16,7 +16,7 @@ const LUA_CALL = 'return redis.call(ARGV[1], KEYS[1], unpack(ARGV, 2))';
  */
 const LUA_BUSY_LOOP = 'for i = 1, 3000000 do end ';
 /** One in this many commands of the form `slow-script` is slow, so that the server still makes progress. */
-const SLOW_SHARE = 16;
+const SLOW_SCRIPT_ONE_IN = 16;
 
 const SLOW_SCRIPTS = [
   (source: string): string => LUA_BUSY_LOOP + source,
@@ -91,7 +91,7 @@ export function inTransaction(commands: readonly CommandWords[]): Batch {
   };
 }
 
-export const FORMS: { readonly [name: string]: Form } = {
+export const FORMS: { readonly [name: string]: CommandForm } = {
   plain: (words) => singleCommand(words),
   synonyms(words, draw) {
     const others = synonymsOf(words);
@@ -114,7 +114,9 @@ export const FORMS: { readonly [name: string]: Form } = {
   watch: (words) =>
     words[1] === CAS_SCRIPT ? watchedCas(words[3]!, words[4]!, words[5]!) : singleCommand(words),
   'slow-script': (words, draw) =>
-    draw(SLOW_SHARE) === 0 ? asScript(words, SLOW_SCRIPTS[draw(SLOW_SCRIPTS.length)]) : singleCommand(words),
+    draw(SLOW_SCRIPT_ONE_IN) === 0
+      ? asScript(words, SLOW_SCRIPTS[draw(SLOW_SCRIPTS.length)])
+      : singleCommand(words),
   transaction(words) {
     const { commands, extractReply } = inTransaction([words]);
     return { commands, extractReply: (replies) => firstItem(extractReply(replies)) };

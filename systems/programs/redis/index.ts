@@ -19,7 +19,7 @@ import {
   whySpins,
 } from './shared.ts';
 
-const NO_LOG = 'with `save: true` the server has no log';
+const NO_AOF_MESSAGE = 'with `save: true` the server has no log';
 
 export const system: ProgramSystem = {
   name: 'redis',
@@ -58,9 +58,9 @@ export const system: ProgramSystem = {
   },
   ineffectiveOptions: (run) => ({
     ...ineffectiveOptions(run),
-    appendfsync: run.options['save'] === true && NO_LOG,
+    appendfsync: run.options['save'] === true && NO_AOF_MESSAGE,
     waitaof:
-      (run.options['save'] === true && NO_LOG) ||
+      (run.options['save'] === true && NO_AOF_MESSAGE) ||
       (run.options['appendfsync'] === 'no' && 'with `appendfsync: no` the server never syncs'),
   }),
   marks: MARKS,

@@ -10,7 +10,7 @@ import { REDIS_PORT } from './client.ts';
 const TIMEOUT = 3000;
 
 /** The pause before a command is sent again to a server that runs a slow script, in ms. */
-const BUSY_PAUSE = 5;
+const BUSY_RETRY_DELAY_MS = 5;
 
 /** Sends one command on a connection of its own, and waits for a slow script to end. Returns undefined if there is no reply. */
 export async function sendCommand(
@@ -30,7 +30,7 @@ async function sendProbe(
 ): Promise<RespValue | undefined> {
   const connection = await Resp.open(env.reach(node, port), TIMEOUT);
   try {
-    for (const deadline = env.now() + TIMEOUT; ; await sleep(BUSY_PAUSE)) {
+    for (const deadline = env.now() + TIMEOUT; ; await sleep(BUSY_RETRY_DELAY_MS)) {
       const reply = await withTimeout(TIMEOUT, connection.request(words));
       const isBusy = reply instanceof ErrorReply && reply.message.startsWith('BUSY');
       if (!isBusy || env.now() > deadline) return reply;

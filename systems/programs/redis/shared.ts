@@ -10,8 +10,8 @@ import { FORMS, formNames } from './forms.ts';
 import { sendCommand } from './probes.ts';
 
 /** How long an action is retried, and how often, in ms. */
-const RETRY_TIME = 2000;
-const RETRY_PAUSE = 100;
+const RETRY_TIMEOUT_MS = 2000;
+const RETRY_DELAY_MS = 100;
 /** Errors that mean that the server is already doing such work. */
 const ALREADY_RUNNING = /in progress|INPROG|child process/;
 
@@ -87,8 +87,8 @@ export function commandAction(about: string, words: readonly string[], port?: nu
     async run(env, node) {
       // Another action may close the connection, and a restarted server rejects commands while it loads its data.
       let reply = await sendCommand(env, node, words, port);
-      for (const deadline = env.now() + RETRY_TIME; isPending(reply) && env.now() < deadline;) {
-        await sleep(RETRY_PAUSE);
+      for (const deadline = env.now() + RETRY_TIMEOUT_MS; isPending(reply) && env.now() < deadline;) {
+        await sleep(RETRY_DELAY_MS);
         reply = await sendCommand(env, node, words, port);
       }
       if (reply === undefined) throw new Error(`${node} did not answer ${words[0]}`);

@@ -88,13 +88,13 @@ const SYNONYMS: SynonymTable = {
 const poppedElement = (reply: RespValue): RespValue =>
   Array.isArray(reply) ? firstItem(firstReply(reply.slice(1))) : null;
 /** The reply is that of the first command. The others change only expiry times, so they may fail. */
-const withFollowUps = (...commands: readonly CommandWords[]): Batch => ({
+const batchWithFirstReply = (...commands: readonly CommandWords[]): Batch => ({
   commands,
   extractReply: firstReply,
 });
 
 /** Commands and options that only some releases of Redis or Valkey have. */
-const NEWER_SYNONYMS: SynonymTable = {
+const VERSION_SPECIFIC_SYNONYMS: SynonymTable = {
   set: (key, rest) => [singleCommand(['msetex', 1, key, ...rest, 'ex', 30 * DAY_SECONDS])],
   setnx: (key, rest) => [singleCommand(['msetex', 1, key, ...rest, 'nx'])],
   del: (key) => [singleCommand(['delex', key])],
@@ -111,9 +111,9 @@ const NEWER_SYNONYMS: SynonymTable = {
       ['hexpire', key, 30 * DAY_SECONDS, ...fields],
     ];
     return [
-      withFollowUps(write, expire),
-      withFollowUps(write, expire, ['hpersist', key, ...fields]),
-      withFollowUps(write, expire, ['hgetex', key, 'persist', ...fields]),
+      batchWithFirstReply(write, expire),
+      batchWithFirstReply(write, expire, ['hpersist', key, ...fields]),
+      batchWithFirstReply(write, expire, ['hgetex', key, 'persist', ...fields]),
       singleCommand(['hsetex', key, 'ex', 30 * DAY_SECONDS, ...fields, '']),
       singleCommand(['hsetex', key, 'fnx', 'keepttl', ...fields, LONG_VALUE]),
     ];
@@ -142,5 +142,5 @@ export function synonymsOf(words: CommandWords): readonly Batch[] {
     Object.hasOwn(table, command!) ? table[command!]!(key!, rest) : [];
   const next = ([reply]: readonly RespValue[]): Batch | undefined =>
     reply instanceof ErrorReply && UNSUPPORTED_ERROR.test(reply.message) ? singleCommand(words) : undefined;
-  return [...from(SYNONYMS), ...from(NEWER_SYNONYMS).map((batch) => ({ ...batch, next }))];
+  return [...from(SYNONYMS), ...from(VERSION_SPECIFIC_SYNONYMS).map((batch) => ({ ...batch, next }))];
 }

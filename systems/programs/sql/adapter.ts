@@ -16,7 +16,7 @@ import { tracingQuery, type RunQuery } from './trace.ts';
 import { TransactionAbandonedError, Transaction } from './transaction.ts';
 
 /** How long a client waits after it could not connect, ms. */
-const RECONNECT_PAUSE = 200;
+const RECONNECT_DELAY_MS = 200;
 
 /** The server to connect to: a given node, the primary, or the first standby starting from the client's home node. */
 type ServerChoice = `node ${NodeId}` | 'primary' | 'standby';
@@ -85,7 +85,7 @@ export class SqlAdapter implements Adapter {
     try {
       return statement.outcome(await query(statement.text, {}, statement.values));
     } catch (error) {
-      return dialect.noEffect(error, !isRead(invocation)) ?? Promise.reject(error);
+      return dialect.noEffectOutcome(error, !isRead(invocation)) ?? Promise.reject(error);
     }
   }
 
@@ -110,7 +110,7 @@ export class SqlAdapter implements Adapter {
         locate: (key) => database.placeholdersForKey(key),
         random: () => this.#env.random('statement'),
         query,
-        committing: () => attempt.sending(),
+        beforeCommit: () => attempt.sending(),
       },
       invocation,
     );
@@ -120,7 +120,7 @@ export class SqlAdapter implements Adapter {
       if (transaction.isPastPrepare) throw error;
       const isAnswer = error instanceof TransactionAbandonedError || dialect.codeOf(error) !== undefined;
       const outcome: Outcome | undefined =
-        dialect.noEffect(error, attempt.wasSent && !isRead(invocation)) ??
+        dialect.noEffectOutcome(error, attempt.wasSent && !isRead(invocation)) ??
         (isAnswer && !attempt.wasSent ? { kind: 'declined', error: errorText(error) } : undefined);
       // `createAdapterClient` closes the connection after an error or a refusal, which also rolls back.
       if (outcome === undefined) throw error;
@@ -144,7 +144,7 @@ export class SqlAdapter implements Adapter {
   async #open(target: ServerChoice, onClose: () => void): Promise<Session> {
     // Without a pause, a server that is starting would spend its time on rejecting connections.
     const server = await this.#findServer(target).catch((error: unknown) =>
-      sleep(RECONNECT_PAUSE).then(() => Promise.reject(error)),
+      sleep(RECONNECT_DELAY_MS).then(() => Promise.reject(error)),
     );
     const { connection } = server;
     const setup = this.#database.sessionStatements(() => this.#env.random('setting'));

@@ -48,8 +48,8 @@ function start(
       close: () => undefined,
       onClose: () => undefined,
       cancel: '',
-      isWaiting: '',
-      isPresent: 'is present',
+      isWaitingSql: '',
+      sessionExistsSql: 'is present',
     }),
   };
   const env = envWithPorts(0);
@@ -153,8 +153,8 @@ test('a final read goes to the primary, because a standby may lag', async () => 
       close: () => undefined,
       onClose: () => undefined,
       cancel: String(port),
-      isWaiting: '',
-      isPresent: 'is present',
+      isWaitingSql: '',
+      sessionExistsSql: 'is present',
     }),
     isStandby: async ({ cancel: port }) => port === '2',
   };
@@ -178,7 +178,7 @@ test('the SQL client waits for its node to catch up with replication only before
   expect(sent[before]).toBe('catch up');
 });
 
-/** A server whose PREPARE completes only after the client has lost its connection and `isPresent` has been asked. */
+/** A server whose PREPARE completes only after the client has lost its connection and `sessionExistsSql` has been asked. */
 function slowPrepare(canRollBack: boolean) {
   const prepared = new Set(['of_another_user']);
   let isPreparing = true;

@@ -15,9 +15,9 @@ export interface Connection {
   /** An SQL statement that cancels this connection's current statement. Send it on another connection. */
   readonly cancel: string;
   /** An SQL query that returns a row if this connection is waiting for a lock. Send the query on another connection. */
-  readonly isWaiting: string;
+  readonly isWaitingSql: string;
   /** An SQL query that returns a row while the server still has this connection's session. */
-  readonly isPresent: string;
+  readonly sessionExistsSql: string;
 }
 
 export interface Login {
@@ -29,7 +29,7 @@ export interface Login {
   readonly schema?: string | undefined;
 }
 
-export type NoEffect = Extract<Outcome, { readonly kind: 'declined' | 'refused' }>;
+export type NoEffectOutcome = Extract<Outcome, { readonly kind: 'declined' | 'refused' }>;
 
 export interface Dialect {
   readonly name: 'postgres' | 'mysql';
@@ -42,16 +42,16 @@ export interface Dialect {
   load(): void;
   /** Rejects after `timeout` ms. `isolation` is a hint for client libraries that can set the level while connecting. */
   connect(address: Address, login: Login, timeout: number, isolation?: string): Promise<Connection>;
-  /** Turns off the server's own repetition of statements, which would invalidate `noEffect`. */
+  /** Turns off the server's own repetition of statements, which would invalidate `noEffectOutcome`. */
   forbidRetries?(connection: Connection): Promise<void>;
   isStandby(connection: Connection): Promise<boolean>;
   /** Returns the error's code if the server sent the error, and undefined for a broken connection. */
   codeOf(error: unknown): string | undefined;
   /** Returns an outcome only if the error is known to guarantee that nothing was committed. */
-  noEffect(error: unknown, wasCommitSent: boolean): NoEffect | undefined;
+  noEffectOutcome(error: unknown, wasCommitSent: boolean): NoEffectOutcome | undefined;
   isDuplicate(error: unknown): boolean;
   /** The codes of errors that mean a conflict with another transaction, so that a later try may succeed. */
-  readonly conflicts: readonly string[];
+  readonly conflictErrorCodes: readonly string[];
 }
 
 /** Closes the connection if `work` takes longer than `timeout` ms, which makes its pending query reject. */

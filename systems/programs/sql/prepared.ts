@@ -11,8 +11,8 @@ import { withQueryTimeout, type Connection, type Dialect } from './dialect.ts';
 import type { Server } from './servers.ts';
 
 /** How long the end of a run tries to roll back, and the pause between its attempts, in ms. */
-const CLEANUP_TIME = 5000;
-const CLEANUP_PAUSE = 50;
+const CLEANUP_TIMEOUT_MS = 5000;
+const CLEANUP_RETRY_DELAY_MS = 50;
 
 export class PreparedTransactions {
   /** The prefix of this run's prepared transaction names. All users of a server share one namespace for such names. */
@@ -72,13 +72,15 @@ export class PreparedTransactions {
     try {
       const connection = await connect();
       const untilNoneIsLeft = async (): Promise<void> => {
-        for (; ; await sleep(CLEANUP_PAUSE)) {
+        for (; ; await sleep(CLEANUP_RETRY_DELAY_MS)) {
           const mayPrepareMore = await this.#hasUnansweredSession(node, connection);
           left = await rollBackPrepared(this.#dialect, connection, (name) => this.#isOwnName(name));
           if (left.length === 0 && !mayPrepareMore) return;
         }
       };
-      await withQueryTimeout(connection, CLEANUP_TIME, untilNoneIsLeft()).finally(() => connection.close());
+      await withQueryTimeout(connection, CLEANUP_TIMEOUT_MS, untilNoneIsLeft()).finally(() =>
+        connection.close(),
+      );
       return undefined;
     } catch (error) {
       if (left.length > 0)
@@ -101,7 +103,7 @@ export class PreparedTransactions {
     for (const session of this.#unansweredSessions) {
       if (session.node !== node) continue;
       const result = await observer
-        .query(session.connection.isPresent)
+        .query(session.connection.sessionExistsSql)
         .catch(ignoreServerErrors(this.#dialect));
       if ((result?.count ?? 0) > 0) return true;
       this.#unansweredSessions.delete(session);

@@ -14,7 +14,7 @@ import {
   type FormGroup,
 } from './catalogue.ts';
 import type { Connection, Dialect } from './dialect.ts';
-import { parseStatementNames, PLAN_FORM, type Settings } from './settings.ts';
+import { parseStatementNames, PLAN_FORM_NAME, type Settings } from './settings.ts';
 
 /** Forms are tried with a key that no workload uses, in a transaction that is rolled back. */
 const TRIAL_VALUES = { key: 999_999_999, value: 1, low: 1, high: 2, table: 0 };
@@ -69,7 +69,7 @@ export class SetUp {
     const supported: Partial<Record<FormGroup, readonly Form[]>> = {};
     for (const group of FORM_GROUPS) {
       const isTried = group !== 'table' && group !== 'maintenance';
-      supported[group] = isTried ? await this.#supportedIn(group) : forms[group];
+      supported[group] = isTried ? await this.#findSupportedForms(group) : forms[group];
     }
     return { forms: supported as Forms, schema: [...this.#schema], unsupported: [...this.#unsupportedForms] };
   }
@@ -96,7 +96,7 @@ export class SetUp {
   }
 
   /** Uses a new connection after each rejection, because the state of a session is then unknown. */
-  async #supportedIn(group: FormGroup): Promise<readonly Form[]> {
+  async #findSupportedForms(group: FormGroup): Promise<readonly Form[]> {
     const left = [...this.#catalogue.forms[group]];
     const supported: Form[] = [];
     while (left.length > 0) {
@@ -124,12 +124,14 @@ export class SetUp {
           : group === 'commit'
             ? [
                 ...(form.begin ??
-                  (form.name === PLAN_FORM ? this.#catalogue.forms.begin[0]!.send.map(textOf) : ['begin'])),
+                  (form.name === PLAN_FORM_NAME
+                    ? this.#catalogue.forms.begin[0]!.send.map(textOf)
+                    : ['begin'])),
                 ...own,
               ]
             : ['begin', ...own, 'rollback'];
     // The plan's own `begin` and `commit` may only work as a pair, so they are tried together.
-    if (group === 'begin' && form.name === PLAN_FORM) return;
+    if (group === 'begin' && form.name === PLAN_FORM_NAME) return;
     for (const text of [...(form.session ?? []), ...texts]) {
       // The statements of a write are alternatives, so sending all of them may insert the row twice.
       await this.#send(connection, fillPlaceholders(text, values), (error) =>
@@ -151,7 +153,7 @@ export class SetUp {
   }
 
   #omitForm({ name }: Form, error: unknown): void {
-    const isAsked = name === PLAN_FORM || parseStatementNames(this.#settings.statements).includes(name);
+    const isAsked = name === PLAN_FORM_NAME || parseStatementNames(this.#settings.statements).includes(name);
     if (isAsked || !(error instanceof FormRejectedError)) throw error;
     this.#unsupportedForms.add(`${name}: ${error.message}`);
   }

@@ -13,13 +13,13 @@ import {
 import type { Login } from './dialect.ts';
 import type { StoreStatements } from './operations.ts';
 
-type WrittenForm = Statement | readonly Statement[];
+type FormStatements = Statement | readonly Statement[];
 
 /**
  * Statements that a plan defines. Each step has a list of forms; `begin` and `commit` have the statements of one form.
  */
 export type PlanStatements = {
-  readonly [step in StepName]?: readonly WrittenForm[] | undefined;
+  readonly [step in StepName]?: readonly FormStatements[] | undefined;
 } & {
   readonly schema?: readonly string[] | undefined;
   readonly session?: readonly string[] | undefined;
@@ -60,7 +60,7 @@ export interface Settings {
 }
 
 /** The name of every form that a plan defines. */
-export const PLAN_FORM = 'plan';
+export const PLAN_FORM_NAME = 'plan';
 
 export function parseStatementNames(statements: string): readonly string[] {
   if (statements === 'basic' || statements === 'all') return [];
@@ -80,7 +80,7 @@ export function selectForms(catalogue: Catalogue, settings: Settings): Catalogue
     if (group === 'setting' || group === 'maintenance') return chosenForms(catalogue, group, settings);
     const written = (given: PlanStatements): readonly Form[] => {
       const forms = group === 'begin' || group === 'commit' ? given[group] && [given[group]] : given[group];
-      return (forms ?? []).map((send) => ({ name: PLAN_FORM, send: [send].flat() }));
+      return (forms ?? []).map((send) => ({ name: PLAN_FORM_NAME, send: [send].flat() }));
     };
     const shipped = chosenForms(catalogue, group, settings).filter(
       ({ begin }) => begin === undefined || changes.begin === undefined,

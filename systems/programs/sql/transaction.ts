@@ -28,7 +28,7 @@ export interface Context {
   random(): number;
   readonly query: RunQuery;
   /** Called before the first statement that can commit. Throws if the operation has timed out. */
-  committing(): void;
+  beforeCommit(): void;
 }
 
 type MicroOp = readonly [f: string, key: Json, value: Json];
@@ -55,7 +55,7 @@ export class Transaction {
   }
 
   async run(): Promise<Outcome> {
-    const { query, values, committing } = this.#context;
+    const { query, values, beforeCommit: committing } = this.#context;
     const forms = this.#steps.map((step) => this.#drawForm(groupOf(step)));
     const isSingle =
       forms.length === 1 && forms[0]!.send.length === 1 && typeof forms[0]!.send[0] === 'string';

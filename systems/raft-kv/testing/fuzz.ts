@@ -147,7 +147,7 @@ class RaftFuzz extends Fuzz {
   protected injectFault(name: string, leader: NodeId): boolean {
     switch (name) {
       case 'isolateLeader':
-        this.cutOff([leader]);
+        this.isolateNodes([leader]);
         return true;
       case 'crashLeader':
         this.crash(leader);
@@ -177,7 +177,7 @@ class RaftFuzz extends Fuzz {
       this.schedule(this.random.next() * isolateLeaderWithinMs, () => {
         if (this.stopped) return;
         this.cluster.healAll();
-        this.cutOff([node]);
+        this.isolateNodes([node]);
       });
     }
   }

@@ -33,9 +33,9 @@ export class Invariants {
         seen = { member, applied: member.log.start.index, role: 'follower', term: 0 };
         this.#lastChecked.set(id, seen);
       }
-      if (member.applied > seen.applied) {
+      if (member.appliedIndex > seen.applied) {
         this.#stateMachineSafety(id, member, seen.applied);
-        seen.applied = member.applied;
+        seen.applied = member.appliedIndex;
       }
       if (member.role === 'leader' && (seen.role !== 'leader' || seen.term !== member.term))
         this.#checkNewLeader(id, member);
@@ -52,16 +52,16 @@ export class Invariants {
         if (a.env.id >= b.env.id) continue;
         this.#logMatching(a, b);
         if (
-          a.applied === b.applied &&
+          a.appliedIndex === b.appliedIndex &&
           JSON.stringify(a.machine.dump()) !== JSON.stringify(b.machine.dump())
         ) {
-          this.#recordViolation('states differ', `${a.env.id} and ${b.env.id} at ${a.applied}`);
+          this.#recordViolation('states differ', `${a.env.id} and ${b.env.id} at ${a.appliedIndex}`);
         }
       }
     }
   }
 
-  #stateMachineSafety(id: NodeId, { log, applied }: Member, before: number): void {
+  #stateMachineSafety(id: NodeId, { log, appliedIndex: applied }: Member, before: number): void {
     for (let index = before + 1; index <= applied; index++) {
       const entry = log.at(index);
       if (entry === undefined) continue;

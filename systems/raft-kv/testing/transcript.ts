@@ -28,7 +28,7 @@ const REQUEST_NAMES = ['register', 'get', 'put', 'append', 'cas', 'delete', 'add
 
 export class Transcript extends TranscriptPlayer {
   /** The candidate to isolate as soon as it wins. */
-  #cutOff: NodeId | undefined;
+  #candidateToIsolate: NodeId | undefined;
 
   constructor() {
     super(system, { hasManualTimers: true });
@@ -76,34 +76,35 @@ export class Transcript extends TranscriptPlayer {
         cluster.isHoldingMessages = true;
         return;
       case 'held':
-        for (const { link, parcel } of cluster.held)
+        for (const { link, inFlightMessage: parcel } of cluster.heldMessages)
           this.print(`${link.from}>${link.to} ${this.describeMessage(parcel.message.json)}`);
         return;
       case 'pass': {
-        const at = cluster.held.findIndex(({ link: { from, to } }) => `${from}>${to}` === link);
-        const [arriving] = at < 0 ? [] : cluster.held.splice(at, 1);
+        const at = cluster.heldMessages.findIndex(({ link: { from, to } }) => `${from}>${to}` === link);
+        const [arriving] = at < 0 ? [] : cluster.heldMessages.splice(at, 1);
         if (arriving === undefined) throw new Error(`nothing is held from ${link}`);
         cluster.admit(arriving);
         return this.#runUntilIdle();
       }
       case 'release':
         cluster.isHoldingMessages = false;
-        for (const arriving of cluster.held.splice(0)) cluster.admit(arriving);
+        for (const arriving of cluster.heldMessages.splice(0)) cluster.admit(arriving);
         return this.#runUntilIdle();
     }
   }
 
   #elect(id: NodeId, cutOff: boolean): void {
-    this.#cutOff = cutOff ? id : undefined;
+    this.#candidateToIsolate = cutOff ? id : undefined;
     this.#expireStickiness(id);
     this.cluster.getNode(id).fireTimer();
     this.#runUntilIdle();
-    this.#cutOff = undefined;
+    this.#candidateToIsolate = undefined;
   }
 
   protected override onMark(node: NodeId, mark: string): void {
     super.onMark(node, mark);
-    if (node === this.#cutOff && mark === 'leader') this.cluster.partition([node], this.cluster.nodes);
+    if (node === this.#candidateToIsolate && mark === 'leader')
+      this.cluster.partition([node], this.cluster.nodes);
   }
 
   /** Fires a follower's timers until its leader stickiness ends. */
@@ -144,8 +145,8 @@ export class Transcript extends TranscriptPlayer {
   protected override statusOf(id: NodeId): string {
     const member = this.#member(id);
     if (member === undefined)
-      return `${id} is down${this.cluster.halted(id) === undefined ? '' : ', halted'}`;
-    const { role, term, leader, log, commit, applied } = member;
+      return `${id} is down${this.cluster.haltReason(id) === undefined ? '' : ', halted'}`;
+    const { role, term, leader, log, commit, appliedIndex: applied } = member;
     return `${id} ${role} term ${term} leader ${leader ?? '-'} log ${log.start.index + 1}..${log.lastIndex} commit ${commit} applied ${applied}`;
   }
 

@@ -9,7 +9,7 @@ import type { Budget } from '../budget.ts';
 import { countUpTo } from './ascending.ts';
 import { lifetime } from './lifetime.ts';
 import type { ParsedHistory, ElementSpan } from './parse-history.ts';
-import { Tournament } from './tournament.ts';
+import { RangeMaxTree } from './tournament.ts';
 
 export interface Deadline {
   readonly element: ElementSpan;
@@ -20,11 +20,11 @@ export interface Deadline {
 /** Returns the deadlines, earliest first. Among equal deadlines, the element inserted last comes first. */
 export function deadlines({ elementSpans, emptyObservations }: ParsedHistory, budget: Budget): Deadline[] {
   const removed = elementSpans.filter(({ remove }) => remove).map(lifetime);
-  const byEnd = [...removed].sort((a, b) => a.removeFrom - b.removeFrom);
-  const ends = Float64Array.from(byEnd, ({ removeFrom }) => removeFrom);
+  const byEnd = [...removed].sort((a, b) => a.earliestRemove - b.earliestRemove);
+  const ends = Float64Array.from(byEnd, ({ earliestRemove: removeFrom }) => removeFrom);
   const position = new Map(byEnd.map((one, i) => [one, i]));
-  const below = new Tournament(byEnd.length);
-  const byStart = [...removed].sort((a, b) => a.insertBy - b.insertBy);
+  const below = new RangeMaxTree(byEnd.length);
+  const byStart = [...removed].sort((a, b) => a.latestInsert - b.latestInsert);
   const glimpses = [...emptyObservations].sort((a, b) => a.call - b.call);
   const calls = Float64Array.from(glimpses, ({ call }) => call);
   const earliest = new Float64Array(glimpses.length + 1).fill(Infinity);
@@ -35,9 +35,9 @@ export function deadlines({ elementSpans, emptyObservations }: ParsedHistory, bu
   const found = left.map((stay) => {
     budget.tick();
     const { call, return: end } = stay.insert;
-    for (; under < byStart.length && byStart[under]!.insertBy < call; under++) {
+    for (; under < byStart.length && byStart[under]!.latestInsert < call; under++) {
       const lower = byStart[under]!;
-      below.set(position.get(lower)!, -lower.removeBy);
+      below.set(position.get(lower)!, -lower.latestRemove);
     }
     const first = below.best(countUpTo(ends, end), byEnd.length);
     const out = first < 0 ? Infinity : -below.get(first);

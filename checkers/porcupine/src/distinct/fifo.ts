@@ -22,10 +22,10 @@ export type FifoResult =
  * dequeued, so B is certainly enqueued after A. So a cycle of any length implies a cycle of two elements.
  */
 export function findFifoOrder(lifetimes: readonly Lifetime[], budget: Budget): FifoResult {
-  const insertFrom = Float64Array.from(lifetimes, (lifetime) => lifetime.insertFrom);
-  const insertBy = Float64Array.from(lifetimes, (lifetime) => lifetime.insertBy);
-  const removeFrom = Float64Array.from(lifetimes, (lifetime) => lifetime.removeFrom);
-  const removeBy = Float64Array.from(lifetimes, (lifetime) => lifetime.removeBy);
+  const insertFrom = Float64Array.from(lifetimes, (lifetime) => lifetime.earliestInsert);
+  const insertBy = Float64Array.from(lifetimes, (lifetime) => lifetime.latestInsert);
+  const removeFrom = Float64Array.from(lifetimes, (lifetime) => lifetime.earliestRemove);
+  const removeBy = Float64Array.from(lifetimes, (lifetime) => lifetime.latestRemove);
   const inserts = new CandidateTracker(insertFrom, insertBy);
   const removes = new CandidateTracker(removeFrom, removeBy);
   const readiness = new Uint8Array(lifetimes.length);
@@ -37,8 +37,8 @@ export function findFifoOrder(lifetimes: readonly Lifetime[], budget: Budget): F
   const order: Lifetime[] = [];
   while (order.length < lifetimes.length) {
     budget.tick();
-    inserts.open(gone, admit);
-    removes.open(gone, admit);
+    inserts.admitCandidates(gone, admit);
+    removes.admitCandidates(gone, admit);
     const next = ready.pop();
     if (next === undefined) {
       const [first, second] = [inserts.first(gone), removes.first(gone)];
@@ -66,7 +66,7 @@ class CandidateTracker {
     this.#byDeadline = sortedIndices(by);
   }
 
-  open(gone: Uint8Array, admit: (element: number) => void): void {
+  admitCandidates(gone: Uint8Array, admit: (element: number) => void): void {
     const end = this.#deadlines[this.first(gone)]!;
     for (; this.#admittedCount < this.#byStartTime.length; this.#admittedCount++) {
       const next = this.#byStartTime[this.#admittedCount]!;

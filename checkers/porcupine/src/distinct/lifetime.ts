@@ -1,7 +1,7 @@
 /**
  * The intervals in which an element may be inserted and removed, narrowed by each other. Insertion precedes removal, so
  * the element is inserted before its removal returns, and removed after its insertion is called. The narrowing loses no
- * linearization, and the element is certainly present from `insertBy` to `removeFrom`.
+ * linearization, and the element is certainly present from `latestInsert` to `earliestRemove`.
  */
 import type { Span, ElementSpan } from './parse-history.ts';
 
@@ -12,20 +12,20 @@ export interface Lifetime {
    * unknown outcome.
    */
   readonly remove: Span | undefined;
-  readonly insertFrom: number;
-  readonly insertBy: number;
-  readonly removeFrom: number;
-  readonly removeBy: number;
+  readonly earliestInsert: number;
+  readonly latestInsert: number;
+  readonly earliestRemove: number;
+  readonly latestRemove: number;
 }
 
 export function lifetime({ insert, remove }: ElementSpan): Lifetime {
   return {
     insert,
     remove,
-    insertFrom: insert.call,
-    insertBy: Math.min(insert.return, remove?.return ?? Infinity),
-    removeFrom: remove ? Math.max(remove.call, insert.call) : Infinity,
-    removeBy: remove?.return ?? Infinity,
+    earliestInsert: insert.call,
+    latestInsert: Math.min(insert.return, remove?.return ?? Infinity),
+    earliestRemove: remove ? Math.max(remove.call, insert.call) : Infinity,
+    latestRemove: remove?.return ?? Infinity,
   };
 }
 

@@ -15,7 +15,7 @@ import type { Budget } from '../budget.ts';
 import { countBelow } from './ascending.ts';
 import { Coverage } from './coverage.ts';
 import type { Lifetime } from './lifetime.ts';
-import { Tournament } from './tournament.ts';
+import { RangeMaxTree } from './tournament.ts';
 
 /** A push or a pop at a given time. */
 export interface StackEvent {
@@ -39,15 +39,15 @@ type NestingTask = StackEvent | { readonly from: number; readonly end: number };
 
 class NonEmptyIntervals {
   readonly #budget: Budget;
-  /** Sorted by insertion deadline (`insertBy`). */
+  /** Sorted by insertion deadline (`latestInsert`). */
   readonly #lifetimes: readonly Lifetime[];
   /** The sorted times at which elements start or stop being certainly present. */
   readonly #times: Float64Array;
   readonly #coverage: Coverage;
   /** Elements not yet considered for the bottom of the stack, ranked by how early they can be pushed. */
-  readonly #byEarliestPush: Tournament;
+  readonly #byEarliestPush: RangeMaxTree;
   /** Elements that can be pushed early enough to be at the bottom, ranked by how late they can be popped. */
-  readonly #byLatestPop: Tournament;
+  readonly #byLatestPop: RangeMaxTree;
   /**
    * A linked list for skipping placed elements: an unplaced element points to itself, and a placed element points
    * toward the next unplaced one.
@@ -58,23 +58,23 @@ class NonEmptyIntervals {
 
   constructor(lifetimes: readonly Lifetime[], budget: Budget) {
     this.#budget = budget;
-    this.#lifetimes = [...lifetimes].sort((a, b) => a.insertBy - b.insertBy);
+    this.#lifetimes = [...lifetimes].sort((a, b) => a.latestInsert - b.latestInsert);
     const count = lifetimes.length;
     const times = new Float64Array(2 * count);
-    lifetimes.forEach(({ insertBy, removeFrom }, i) => {
+    lifetimes.forEach(({ latestInsert: insertBy, earliestRemove: removeFrom }, i) => {
       times[2 * i] = insertBy;
       times[2 * i + 1] = removeFrom;
     });
     this.#times = times.sort().filter((time, i, all) => i === 0 || time !== all[i - 1]);
     this.#coverage = new Coverage(this.#times.length);
-    this.#byEarliestPush = new Tournament(count);
-    this.#byLatestPop = new Tournament(count);
+    this.#byEarliestPush = new RangeMaxTree(count);
+    this.#byLatestPop = new RangeMaxTree(count);
     this.#skipLinks = Int32Array.from({ length: count + 1 }, (_, i) => i);
   }
 
   run(): NestingResult {
     this.#lifetimes.forEach((lifetime, i) => {
-      this.#byEarliestPush.set(i, -lifetime.insertFrom);
+      this.#byEarliestPush.set(i, -lifetime.earliestInsert);
       this.#addCoverage(lifetime, 1);
     });
     this.#splitIntoGroups(0, this.#lifetimes.length);
@@ -94,12 +94,12 @@ class NonEmptyIntervals {
    * Returns false if no element fits.
    */
   #chooseBottom(from: number, end: number): boolean {
-    const begins = this.#lifetimes[from]!.insertBy;
+    const begins = this.#lifetimes[from]!.latestInsert;
     const ends = this.#times[this.#coverage.firstFree(this.#pointOf(begins) + 1)]!;
     for (let i = this.#byEarliestPush.best(from, end); i >= 0; i = this.#byEarliestPush.best(from, end)) {
       if (-this.#byEarliestPush.get(i) > begins) break;
       this.#byEarliestPush.set(i, -Infinity);
-      this.#byLatestPop.set(i, this.#lifetimes[i]!.removeBy);
+      this.#byLatestPop.set(i, this.#lifetimes[i]!.latestRemove);
     }
     const bottom = this.#byLatestPop.best(from, end);
     if (bottom < 0 || this.#byLatestPop.get(bottom) < ends) return false;
@@ -121,7 +121,7 @@ class NonEmptyIntervals {
     const stretches: NestingTask[] = [];
     for (let first = this.#nextUnplaced(from); first < end;) {
       this.#budget.tick();
-      const free = this.#coverage.firstFree(this.#pointOf(this.#lifetimes[first]!.insertBy) + 1);
+      const free = this.#coverage.firstFree(this.#pointOf(this.#lifetimes[first]!.latestInsert) + 1);
       const next = this.#firstWithDeadlineFrom(this.#times[free]!, end);
       stretches.push({ from: first, end: next });
       first = this.#nextUnplaced(next);
@@ -129,7 +129,7 @@ class NonEmptyIntervals {
     for (const stretch of stretches.reverse()) this.#tasks.push(stretch);
   }
 
-  #addCoverage({ insertBy, removeFrom }: Lifetime, by: number): void {
+  #addCoverage({ latestInsert: insertBy, earliestRemove: removeFrom }: Lifetime, by: number): void {
     this.#coverage.add(this.#pointOf(insertBy) + 1, this.#pointOf(removeFrom), by);
   }
 
@@ -143,7 +143,7 @@ class NonEmptyIntervals {
     let high = end;
     while (low < high) {
       const middle = (low + high) >> 1;
-      if (this.#lifetimes[middle]!.insertBy < time) low = middle + 1;
+      if (this.#lifetimes[middle]!.latestInsert < time) low = middle + 1;
       else high = middle;
     }
     return low;

@@ -16,10 +16,12 @@ export class OccupiedIntervals {
   readonly #intervalEnds: number[] = [];
 
   constructor(lifetimes: readonly Lifetime[]) {
-    const certain = lifetimes.filter(({ insertBy, removeFrom }) => insertBy < removeFrom);
-    certain.sort((a, b) => a.insertBy - b.insertBy);
+    const certain = lifetimes.filter(
+      ({ latestInsert: insertBy, earliestRemove: removeFrom }) => insertBy < removeFrom,
+    );
+    certain.sort((a, b) => a.latestInsert - b.latestInsert);
     let end = -Infinity;
-    for (const { insertBy, removeFrom } of certain) {
+    for (const { latestInsert: insertBy, earliestRemove: removeFrom } of certain) {
       if (insertBy >= end) {
         this.#starts.push(insertBy);
         this.#intervalEnds.push(removeFrom);
@@ -41,14 +43,14 @@ export class OccupiedIntervals {
  * long as it is certainly non-empty.
  */
 export function findCoveringChain(lifetimes: readonly Lifetime[], time: number, end: number): Lifetime[] {
-  const byStart = [...lifetimes].sort((a, b) => a.insertBy - b.insertBy);
+  const byStart = [...lifetimes].sort((a, b) => a.latestInsert - b.latestInsert);
   const cover: Lifetime[] = [];
   let longest: Lifetime | undefined;
   let next = 0;
-  for (let at = time; at <= end; at = longest.removeFrom) {
-    for (; next < byStart.length && byStart[next]!.insertBy < at; next++)
-      if (!longest || byStart[next]!.removeFrom > longest.removeFrom) longest = byStart[next];
-    if (!longest || longest.removeFrom <= at) break;
+  for (let at = time; at <= end; at = longest.earliestRemove) {
+    for (; next < byStart.length && byStart[next]!.latestInsert < at; next++)
+      if (!longest || byStart[next]!.earliestRemove > longest.earliestRemove) longest = byStart[next];
+    if (!longest || longest.earliestRemove <= at) break;
     cover.push(longest);
   }
   return cover;

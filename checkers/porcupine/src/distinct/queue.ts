@@ -68,7 +68,7 @@ function invalidResult(
   const left = new Set(elementSpans.filter(({ remove }) => !remove).map(({ insert }) => insert));
   let last = -Infinity;
   let end = seen.reduce((latest, span) => Math.max(latest, span.return), -Infinity);
-  for (const { insert, remove, insertBy, removeBy } of lifetimes) {
+  for (const { insert, remove, latestInsert: insertBy, latestRemove: removeBy } of lifetimes) {
     suspects.add(insert.id);
     if (left.has(insert)) last = Math.max(last, insertBy);
     else {

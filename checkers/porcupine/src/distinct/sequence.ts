@@ -48,7 +48,13 @@ export function sequence(
   const inserted = new Float64Array(times.length + 1).fill(-Infinity);
   inserted.set(times, 1);
   const removed = inserted.slice();
-  for (const { insert, remove, insertFrom, insertBy, removeFrom } of lifetimes) {
+  for (const {
+    insert,
+    remove,
+    earliestInsert: insertFrom,
+    latestInsert: insertBy,
+    earliestRemove: removeFrom,
+  } of lifetimes) {
     const glimpsed = countUpTo(times, insertBy);
     const insertAt = Math.max(inserted[glimpsed]!, insertFrom);
     const removeAt = Math.max(removed[glimpsed]!, removeFrom);

@@ -106,19 +106,19 @@ function orderAsStack(
  * elements can be at the bottom of the stack either.
  */
 function coveringLifetimes(stretch: readonly Lifetime[]): Lifetime[] {
-  const begins = stretch[0]!.insertBy;
+  const begins = stretch[0]!.latestInsert;
   const first = stretch
-    .filter(({ insertBy }) => insertBy === begins)
-    .reduce((a, b) => (b.removeFrom > a.removeFrom ? b : a));
-  return [first, ...findCoveringChain(stretch, first.removeFrom, Infinity)];
+    .filter(({ latestInsert: insertBy }) => insertBy === begins)
+    .reduce((a, b) => (b.earliestRemove > a.earliestRemove ? b : a));
+  return [first, ...findCoveringChain(stretch, first.earliestRemove, Infinity)];
 }
 
-function isCertain({ insertBy, removeFrom }: Lifetime): boolean {
+function isCertain({ latestInsert: insertBy, earliestRemove: removeFrom }: Lifetime): boolean {
   return insertBy < removeFrom;
 }
 
 /** Returns the push and pop of an element, both at the earliest possible common instant. */
-function immediatePushAndPop({ insert, remove, removeFrom }: Lifetime): Span[] {
+function immediatePushAndPop({ insert, remove, earliestRemove: removeFrom }: Lifetime): Span[] {
   return [insert, remove!].map((span) => ({ ...span, call: removeFrom }));
 }
 

@@ -2,7 +2,7 @@
  * A tournament tree for range-maximum queries: a complete binary tree in an array, in which each inner node holds the
  * position of the largest value below it. Updates and queries take O(log n).
  */
-export class Tournament {
+export class RangeMaxTree {
   readonly #size: number;
   readonly #values: Float64Array;
   /** Node 1 is the root; the children of node i are 2 i and 2 i + 1. */

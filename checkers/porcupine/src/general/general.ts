@@ -12,25 +12,25 @@ import type { Algorithm, AlgorithmResult, Progress } from '../algorithm.ts';
 import type { Budget } from '../budget.ts';
 import type { PartitionOperations, Model, Operation } from '../model.ts';
 import { layOut } from './layout.ts';
-import { Search, type UnknownOrder } from './search.ts';
-import { Steps } from './steps.ts';
+import { Search, type UnknownOutcomeStrategy } from './search.ts';
+import { TransitionCache } from './steps.ts';
 
 /** Steps in the first turn (an amount per operation plus a fixed amount), and the growth factor per turn. */
 const STEPS_PER_OPERATION = 8;
 const BASE_STEPS = 1000;
 const BUDGET_GROWTH = 2;
 /** The `early` search gets this many times more steps, because most histories are valid. */
-const EARLY_SHARE = 2;
+const EARLY_SEARCH_STEP_FACTOR = 2;
 
 export function general<S, I, O>(
   model: Model<S, I, O>,
   { operations }: PartitionOperations<I, O>,
   budget: Budget,
 ): Algorithm {
-  return new General(model, operations, budget);
+  return new GeneralAlgorithm(model, operations, budget);
 }
 
-class General<S, I, O> implements Algorithm {
+class GeneralAlgorithm<S, I, O> implements Algorithm {
   readonly #model: Model<S, I, O>;
   readonly #operations: readonly Operation<I, O>[];
   readonly #budget: Budget;
@@ -43,16 +43,17 @@ class General<S, I, O> implements Algorithm {
   }
 
   run(): AlgorithmResult {
-    const steps = new Steps(this.#model, this.#budget);
+    const steps = new TransitionCache(this.#model, this.#budget);
     const layout = layOut(this.#operations, steps, this.#budget);
     const hold = (): void => {
       this.#budget.checkMemory(this.#searches.reduce((sum, { bytes }) => sum + bytes, steps.bytes));
     };
-    const ways: readonly UnknownOrder[] = layout.unknownOperations.length > 0 ? ['early', 'late'] : ['late'];
+    const ways: readonly UnknownOutcomeStrategy[] =
+      layout.unknownOperations.length > 0 ? ['early', 'late'] : ['late'];
     this.#searches = ways.map((unknowns) => new Search(layout, unknowns, steps, this.#budget, hold));
     for (let turn = BASE_STEPS + STEPS_PER_OPERATION * layout.count; ; turn *= BUDGET_GROWTH) {
       for (const search of this.#searches) {
-        const found = search.run(search.unknowns === 'early' ? EARLY_SHARE * turn : turn);
+        const found = search.run(search.unknowns === 'early' ? EARLY_SEARCH_STEP_FACTOR * turn : turn);
         if (found === true) return { kind: 'valid', witness: search.longest };
         if (found === false) return { kind: 'invalid' };
       }

@@ -9,7 +9,7 @@
  */
 import type { Budget } from '../budget.ts';
 import type { Operation } from '../model.ts';
-import type { Steps } from './steps.ts';
+import type { TransitionCache } from './steps.ts';
 
 /**
  * Maximum number of substitutes recorded per operation. Omitting one causes repeated work, never a wrong
@@ -54,7 +54,7 @@ export interface UnknownGroup {
 
 export function layOut<S, I, O>(
   operations: readonly Operation<I, O>[],
-  steps: Steps<S, I, O>,
+  steps: TransitionCache<S, I, O>,
   budget: Budget,
 ): Layout {
   const byCall = [...operations].sort((a, b) => a.call - b.call);
@@ -124,7 +124,7 @@ function unknownOperationsOf<S, I, O>(
   byCall: readonly Operation<I, O>[],
   known: readonly Operation<I, O>[],
   returns: Int32Array,
-  steps: Steps<S, I, O>,
+  steps: TransitionCache<S, I, O>,
   budget: Budget,
 ): Pick<Layout, 'unknownOperations' | 'groups'> {
   const lost: UnknownOperation[] = [];

@@ -10,7 +10,7 @@
  *
  * Entries are located by hash and compared exactly.
  */
-import type { Sets } from './sets.ts';
+import type { InternedBitSets } from './sets.ts';
 
 const HEADER_SIZE = 4;
 /** Maximum comparisons per lookup. Giving up early causes repeated work, never a wrong verdict. */
@@ -19,14 +19,14 @@ const MAX_COMPARISONS = 4096;
 export class Memo {
   readonly #wordsPerSet: number;
   readonly #entrySize: number;
-  readonly #usedUnknownSets: Sets;
+  readonly #usedUnknownSets: InternedBitSets;
   /** Entry layout: k, state, spent, offset of the next entry in the bucket, then the words of `done`. */
   #entries: Int32Array;
   #bucketHeads = new Int32Array(1 << 10).fill(-1);
   #usedLength = 0;
   #count = 0;
 
-  constructor(words: number, spent: Sets) {
+  constructor(words: number, spent: InternedBitSets) {
     this.#wordsPerSet = words;
     this.#entrySize = HEADER_SIZE + words;
     this.#usedUnknownSets = spent;

@@ -20,11 +20,11 @@ import type { Budget } from '../budget.ts';
 import type { Layout } from './layout.ts';
 import { Memo } from './memo.ts';
 import { RemainingOperations } from './remaining.ts';
-import { EMPTY_SET, Sets } from './sets.ts';
-import { NO_STATE, type Steps } from './steps.ts';
+import { EMPTY_SET, InternedBitSets } from './sets.ts';
+import { NO_STATE, type TransitionCache } from './steps.ts';
 
 /** When to try operations of unknown outcome: before completed operations, or after them and only if it matters. */
-export type UnknownOrder = 'early' | 'late';
+export type UnknownOutcomeStrategy = 'early' | 'late';
 
 /**
  * Priorities for trying operations of known outcome: first those that keep the state, then the operation that must
@@ -32,12 +32,12 @@ export type UnknownOrder = 'early' | 'late';
  * fewest later choices.
  */
 const RANK_SAME_STATE = 0;
-const RANK_DUE = 1;
-const RANK_HELPS = 2;
+const RANK_NEXT_TO_RETURN = 1;
+const RANK_ENABLES_NEXT_RETURN = 2;
 const RANK_OTHER = 3;
 
 /** A return index after every real return. Marks an exhausted group. */
-const NONE_LEFT = 2 ** 31 - 1;
+const GROUP_EXHAUSTED = 2 ** 31 - 1;
 
 /**
  * Integers per stack frame: the linearized operation, then the values to restore on backtracking (the group, the return
@@ -47,11 +47,11 @@ const FRAME_SIZE = 6;
 
 export class Search<S, I, O> {
   readonly #layout: Layout;
-  readonly #steps: Steps<S, I, O>;
+  readonly #steps: TransitionCache<S, I, O>;
   readonly #budget: Budget;
   readonly #reportMemory: () => void;
-  readonly #sets: Sets;
-  readonly unknowns: UnknownOrder;
+  readonly #sets: InternedBitSets;
+  readonly unknowns: UnknownOutcomeStrategy;
   readonly #memo: Memo;
   readonly #remaining: RemainingOperations;
   #state: number;
@@ -85,8 +85,8 @@ export class Search<S, I, O> {
   /** `hold` is a callback that checks the memory limit, called when memory use may have grown. */
   constructor(
     layout: Layout,
-    unknowns: UnknownOrder,
-    steps: Steps<S, I, O>,
+    unknowns: UnknownOutcomeStrategy,
+    steps: TransitionCache<S, I, O>,
     budget: Budget,
     hold: () => void,
   ) {
@@ -96,7 +96,7 @@ export class Search<S, I, O> {
     this.#budget = budget;
     this.#reportMemory = hold;
     this.#remaining = new RemainingOperations(layout);
-    this.#sets = new Sets(layout.unknownOperations.length);
+    this.#sets = new InternedBitSets(layout.unknownOperations.length);
     this.#memo = new Memo(this.#remaining.done.length, this.#sets);
     this.#state = steps.initial;
     this.#usedPerGroup = new Int32Array(layout.groups.length);
@@ -175,8 +175,10 @@ export class Search<S, I, O> {
 
   #rankOf(operation: number, result: number, due: number): number {
     if (result === this.#state) return RANK_SAME_STATE;
-    if (operation === due) return RANK_DUE;
-    return this.#steps.result(result, this.#layout.classOf[due]!) === NO_STATE ? RANK_OTHER : RANK_HELPS;
+    if (operation === due) return RANK_NEXT_TO_RETURN;
+    return this.#steps.result(result, this.#layout.classOf[due]!) === NO_STATE
+      ? RANK_OTHER
+      : RANK_ENABLES_NEXT_RETURN;
   }
 
   /** Linearizes the next candidate operation. Returns false if no candidate is left. */
@@ -228,7 +230,7 @@ export class Search<S, I, O> {
     const used = (this.#usedPerGroup[this.#nextGroup]! += more);
     const next = groups[this.#nextGroup]!.members[used];
     this.#nextAvailableAt[this.#nextGroup] =
-      next === undefined ? NONE_LEFT : unknownOperations[next]!.firstReturnIndex;
+      next === undefined ? GROUP_EXHAUSTED : unknownOperations[next]!.firstReturnIndex;
   }
 
   #growPending(by: number): void {

@@ -1,9 +1,9 @@
 import { expect, test } from 'vitest';
 import { Random } from '../testing/random.ts';
-import { EMPTY_SET, Sets } from './sets.ts';
+import { EMPTY_SET, InternedBitSets } from './sets.ts';
 
 test.each([1, 32, 33, 200, 5000])('equal sets of numbers below %i are interned to the same ID', (size) => {
-  const sets = new Sets(size);
+  const sets = new InternedBitSets(size);
   const random = new Random(size);
   const numbers = new Map<string, number>([['', EMPTY_SET]]);
   const made: { readonly items: ReadonlySet<number>; readonly id: number }[] = [

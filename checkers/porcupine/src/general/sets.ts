@@ -3,17 +3,17 @@
  * subtrees are shared. Adding an item creates at most one node per tree level, regardless of the set's size.
  */
 import { withDoubleCapacity } from '../grow.ts';
-import { NO_ENTRY, Pairs } from '../pairs.ts';
+import { NO_ENTRY, IntPairMap } from '../pairs.ts';
 
 export const EMPTY_SET = 0;
 
-export class Sets {
+export class InternedBitSets {
   /** The children of each node. A leaf stores its word in `#leftChildren`. Node 0 is the empty set at any depth. */
   #leftChildren = new Int32Array(1 << 8);
   #rightChildren = new Int32Array(1 << 8);
   #count = 1;
-  readonly #nodes = new Pairs();
-  readonly #leaves = new Pairs();
+  readonly #nodes = new IntPairMap();
+  readonly #leaves = new IntPairMap();
   readonly #depth: number;
 
   /** Items must be less than `size`. */

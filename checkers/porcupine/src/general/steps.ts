@@ -8,23 +8,23 @@
 import type { Budget } from '../budget.ts';
 import { KeyInterner } from '../key.ts';
 import { ILLEGAL, type Model, type Operation } from '../model.ts';
-import { NO_ENTRY, Pairs } from '../pairs.ts';
+import { NO_ENTRY, IntPairMap } from '../pairs.ts';
 import { StateTable } from '../states.ts';
 
 /** The result of a step that is not allowed. */
 export const NO_STATE = -1;
 
-export class Steps<S, I, O> {
+export class TransitionCache<S, I, O> {
   readonly initial: number;
   readonly #model: Model<S, I, O>;
   readonly #budget: Budget;
   readonly #states: StateTable<S>;
   readonly #keys = new KeyInterner();
   /** Maps (input number, output number) to a class. */
-  readonly #classByInputOutput = new Pairs();
+  readonly #classByInputOutput = new IntPairMap();
   readonly #sampleOperations: Operation<I, O>[] = [];
   /** Maps (state, class) to the next state. */
-  readonly #results = new Pairs();
+  readonly #results = new IntPairMap();
 
   constructor(model: Model<S, I, O>, budget: Budget) {
     this.#model = model;

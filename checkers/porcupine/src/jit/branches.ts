@@ -17,24 +17,29 @@
  *   observes (see `Horizon`) are then equivalent, and only one is tried.
  *
  * - If the returning operation is a write that may already have been overwritten, and no remaining operation observes
- *   its value, then applying the write now is usually no better than keeping the current state (`#canWait`).
+ *   its value, then applying the write now is usually no better than keeping the current state (`#canDeferUnobservedWrite`).
  */
 import { NO_STATE } from './classes.ts';
-import { ATTEMPT, CAS, REJECT, UPDATE, WRITE } from '../kinds.ts';
+import { UNKNOWN_CAS, CAS, FAILED_CAS, UPDATE, WRITE } from '../kinds.ts';
 import type { SearchProblem } from './compile.ts';
 import { Lookahead } from './lookahead.ts';
 import { hasSlot, lowestSlot } from './slots.ts';
-import { FIRST_SLOT_CHOICE, CHOICE_PASS, CHOICE_TAKE, type Position } from './position.ts';
+import {
+  FIRST_SLOT_CHOICE,
+  CHOICE_ALREADY_LINEARIZED,
+  CHOICE_LINEARIZE_NOW,
+  type Position,
+} from './position.ts';
 
 const NO_INDEX = -1;
 
 /**
  * Fixed priorities of search choices; lower is tried first. A choice that makes a pending operation legal ranks between
- * `PRIORITY_OWN` and `PRIORITY_UNREQUESTED`: its priority is the event position of that operation's return.
+ * `PRIORITY_RETURNING_OPERATION` and `PRIORITY_NO_WAITER`: its priority is the event position of that operation's return.
  */
-const PRIORITY_NOW = -2;
-const PRIORITY_OWN = -1;
-const PRIORITY_UNREQUESTED = 2 ** 30;
+const PRIORITY_FIRST = -2;
+const PRIORITY_RETURNING_OPERATION = -1;
+const PRIORITY_NO_WAITER = 2 ** 30;
 const PRIORITY_LAST = 2 ** 31 - 1;
 
 export class Branches {
@@ -61,12 +66,12 @@ export class Branches {
   /** The states worth reaching before the returning operation is linearized. If `#isAnyStateUseful` is set, every state may be. */
   readonly #targets: Int32Array;
   #targetCount = 0;
-  readonly #targetedInRound: Int32Array;
+  readonly #targetRoundByState: Int32Array;
   /**
-   * For each state, the first return of an operation waiting for it. Valid only if `#awaitedInRound` equals `#round`.
+   * For each state, the first return of an operation waiting for it. Valid only if `#waiterRoundByState` equals `#round`.
    */
-  readonly #awaitedUntil: Int32Array;
-  readonly #awaitedInRound: Int32Array;
+  readonly #firstWaiterReturnByState: Int32Array;
+  readonly #waiterRoundByState: Int32Array;
   #round = 0;
   #isAnyStateUseful = false;
 
@@ -77,10 +82,10 @@ export class Branches {
     this.#problem = problem;
     this.#updates = classes.kind.includes(UPDATE);
     this.#lookahead = new Lookahead(position);
-    this.#targetedInRound = new Int32Array(this.#updates || problem.hasOpaqueOperations ? 0 : states.size);
-    this.#targets = new Int32Array(this.#targetedInRound.length);
-    this.#awaitedUntil = new Int32Array(states.size);
-    this.#awaitedInRound = new Int32Array(states.size);
+    this.#targetRoundByState = new Int32Array(this.#updates || problem.hasOpaqueOperations ? 0 : states.size);
+    this.#targets = new Int32Array(this.#targetRoundByState.length);
+    this.#firstWaiterReturnByState = new Int32Array(states.size);
+    this.#waiterRoundByState = new Int32Array(states.size);
     this.#writers = new Int32Array(states.size).fill(NO_INDEX);
     this.#casByNewState = new ClassLists(states.size, classes.size);
     this.#casByExpectedState = new ClassLists(states.size, classes.size);
@@ -93,14 +98,14 @@ export class Branches {
       this.#lastFailedCasReturn = Math.max(this.#lastFailedCasReturn, horizon.lastRejectOf(to));
     }
     let knownAttempts = false;
-    if (classes.kind.includes(ATTEMPT)) {
+    if (classes.kind.includes(UNKNOWN_CAS)) {
       for (let i = 0; i < classOf.length && !knownAttempts; i++)
-        knownAttempts = slotOf[i]! >= 0 && classes.kind[classOf[i]!] === ATTEMPT;
+        knownAttempts = slotOf[i]! >= 0 && classes.kind[classOf[i]!] === UNKNOWN_CAS;
     }
     this.#knownAttempts = knownAttempts;
     // Iterate backward, so that each linked list, which starts with the class added last, is in ascending order.
     for (let of = classes.size - 1; of >= 0; of--) {
-      if (classes.kind[of] !== ATTEMPT) continue;
+      if (classes.kind[of] !== UNKNOWN_CAS) continue;
       this.#casByNewState.add(classes.to[of]!, of);
       this.#casByExpectedState.add(classes.from[of]!, of);
     }
@@ -112,7 +117,7 @@ export class Branches {
    * - the returning operation;
    * - operations leading to a state that a pending read or cas needs, ordered by the earliest return of those waiting;
    * - other operations;
-   * - `CHOICE_PASS`, which counts the returning operation as linearized earlier and leaves the state unchanged.
+   * - `CHOICE_ALREADY_LINEARIZED`, which counts the returning operation as linearized earlier and leaves the state unchanged.
    */
   collect(): void {
     this.count = 0;
@@ -123,7 +128,7 @@ export class Branches {
     let kept = 0;
     for (let i = 0; i < this.count; i++) {
       const choice = this.choices[i]!;
-      if ((comesAgain && choice !== CHOICE_PASS) || this.#lookahead.permitsChoice(choice))
+      if ((comesAgain && choice !== CHOICE_ALREADY_LINEARIZED) || this.#lookahead.permitsChoice(choice))
         this.choices[kept++] = choice;
     }
     this.count = kept;
@@ -137,9 +142,9 @@ export class Branches {
     const kind = classes.kind[of]!;
     const slot = slotOf[operation]!;
     const hidden = hasSlot(position.maybeDone, slot);
-    const result = hasSlot(position.pure, slot) ? NO_STATE : position.resultOf(CHOICE_TAKE);
+    const result = hasSlot(position.readOnlySlots, slot) ? NO_STATE : position.resultOf(CHOICE_LINEARIZE_NOW);
     if (hidden && !this.#addReturnChoices(kind, result)) return;
-    if (!hidden && result !== NO_STATE) this.#add(CHOICE_TAKE, PRIORITY_OWN);
+    if (!hidden && result !== NO_STATE) this.#add(CHOICE_LINEARIZE_NOW, PRIORITY_RETURNING_OPERATION);
     this.#findTargetStates(kind);
     if (!this.#isAnyStateUseful && !this.#updates && this.#targetCount === 0) return;
     this.#addSlots(slot);
@@ -156,9 +161,10 @@ export class Branches {
     const { state, event } = this.#position;
     if (kind !== WRITE || hasOpaqueOperations) {
       const seen = kind === UPDATE && horizon.lastOf(result) > event;
-      if (seen && result !== state) this.#add(CHOICE_TAKE, PRIORITY_OWN);
-      this.#add(CHOICE_PASS, PRIORITY_LAST);
-      if (!seen && result !== NO_STATE && result !== state) this.#add(CHOICE_TAKE, PRIORITY_OWN);
+      if (seen && result !== state) this.#add(CHOICE_LINEARIZE_NOW, PRIORITY_RETURNING_OPERATION);
+      this.#add(CHOICE_ALREADY_LINEARIZED, PRIORITY_LAST);
+      if (!seen && result !== NO_STATE && result !== state)
+        this.#add(CHOICE_LINEARIZE_NOW, PRIORITY_RETURNING_OPERATION);
       // A compare-and-set can count as linearized earlier only if it stores the state that it expects, so applying it
       // now is not a separate choice.
       return kind !== CAS;
@@ -166,12 +172,12 @@ export class Branches {
     const dead = horizon.lastOf(result) <= event;
     if (result === state || (dead && horizon.lastOf(state) <= event)) {
       // Apply the write now: it leads to the same or an equivalent state, and can overwrite more pending operations.
-      this.#add(CHOICE_TAKE, PRIORITY_OWN);
+      this.#add(CHOICE_LINEARIZE_NOW, PRIORITY_RETURNING_OPERATION);
       return true;
     }
-    this.#add(CHOICE_PASS, PRIORITY_LAST);
-    if (dead && this.#canWait()) return false;
-    this.#add(CHOICE_TAKE, PRIORITY_OWN);
+    this.#add(CHOICE_ALREADY_LINEARIZED, PRIORITY_LAST);
+    if (dead && this.#canDeferUnobservedWrite()) return false;
+    this.#add(CHOICE_LINEARIZE_NOW, PRIORITY_RETURNING_OPERATION);
     return true;
   }
 
@@ -181,7 +187,7 @@ export class Branches {
    * operations can also run from the current state, each at its return, unless they might then produce a state that
    * makes a failed compare-and-set illegal.
    */
-  #canWait(): boolean {
+  #canDeferUnobservedWrite(): boolean {
     const { horizon, classes, classOf } = this.#problem;
     const position = this.#position;
     const { event } = position;
@@ -189,7 +195,7 @@ export class Branches {
     if (this.#updates || this.#knownAttempts || this.#lastFailedCasReturn > event) return false;
     if (horizon.lastRejectOf(position.state) > event) return false;
     for (let w = 0; w < position.wordCount; w++) {
-      const open = (position.total[w]! | position.partial[w]!) & ~position.done[w]!;
+      const open = (position.alwaysLegalSlots[w]! | position.conditionalSlots[w]!) & ~position.done[w]!;
       for (let left = open; left !== 0; left &= left - 1) {
         const operation = position.operationBySlot[lowestSlot(w, left)]!;
         if (operation === position.deadline) continue;
@@ -207,19 +213,19 @@ export class Branches {
     const position = this.#position;
     // The effect of an append-like operation or of a cas of unknown outcome depends on the previous state.
     const shapes = kind === UPDATE && horizon.latestReject > position.event;
-    this.#isAnyStateUseful = hasOpaqueOperations || kind === ATTEMPT || shapes;
+    this.#isAnyStateUseful = hasOpaqueOperations || kind === UNKNOWN_CAS || shapes;
     this.#round++;
     this.#targetCount = 0;
     if (hasOpaqueOperations) return;
     for (let w = 0; w < position.wordCount; w++) {
       for (
-        let left = (position.pure[w]! | position.partial[w]!) & ~position.done[w]!;
+        let left = (position.readOnlySlots[w]! | position.conditionalSlots[w]!) & ~position.done[w]!;
         left !== 0;
         left &= left - 1
       ) {
         const operation = position.operationBySlot[lowestSlot(w, left)]!;
         const of = classOf[operation]!;
-        if (classes.kind[of] === REJECT) this.#isAnyStateUseful = true;
+        if (classes.kind[of] === FAILED_CAS) this.#isAnyStateUseful = true;
         else {
           this.#addAwaitedState(classes.from[of]!, returnedAt[operation]!);
           this.#addTargetState(classes.from[of]!);
@@ -232,32 +238,35 @@ export class Branches {
     for (let i = 0; i < this.#targetCount; i++) {
       for (let of = attempts.first(this.#targets[i]!); of >= 0; of = attempts.next(of)) {
         const from = classes.from[of]!;
-        if (this.#targetedInRound[from] === this.#round) continue;
+        if (this.#targetRoundByState[from] === this.#round) continue;
         if (this.#knownAttempts || this.#hasAvailableUnknown(of)) this.#addTargetState(from);
       }
     }
   }
 
   #addTargetState(state: number): void {
-    if (this.#updates || this.#targetedInRound[state] === this.#round) return;
-    this.#targetedInRound[state] = this.#round;
+    if (this.#updates || this.#targetRoundByState[state] === this.#round) return;
+    this.#targetRoundByState[state] = this.#round;
     this.#targets[this.#targetCount++] = state;
   }
 
   #addAwaitedState(state: number, until: number): void {
-    if (this.#awaitedInRound[state] === this.#round && this.#awaitedUntil[state]! <= until) return;
-    this.#awaitedInRound[state] = this.#round;
-    this.#awaitedUntil[state] = until;
+    if (this.#waiterRoundByState[state] === this.#round && this.#firstWaiterReturnByState[state]! <= until)
+      return;
+    this.#waiterRoundByState[state] = this.#round;
+    this.#firstWaiterReturnByState[state] = until;
   }
 
   /** Returns the rank of a choice leading to `state`. States that no operation waits for rank late. */
   #rankOf(state: number): number {
-    return this.#awaitedInRound[state] === this.#round ? this.#awaitedUntil[state]! : PRIORITY_UNREQUESTED;
+    return this.#waiterRoundByState[state] === this.#round
+      ? this.#firstWaiterReturnByState[state]!
+      : PRIORITY_NO_WAITER;
   }
 
   #isUsefulState(state: number, deadlineKind: number): boolean {
     if (this.#isAnyStateUseful) return true;
-    if (!this.#updates) return this.#targetedInRound[state] === this.#round;
+    if (!this.#updates) return this.#targetRoundByState[state] === this.#round;
     const { horizon } = this.#problem;
     const { event } = this.#position;
     const last = horizon.lastOf(state);
@@ -271,7 +280,7 @@ export class Branches {
     const position = this.#position;
     const deadlineKind = classes.kind[classOf[position.deadline]!]!;
     for (let w = 0; w < position.wordCount; w++) {
-      const open = (position.total[w]! | position.partial[w]!) & ~position.done[w]!;
+      const open = (position.alwaysLegalSlots[w]! | position.conditionalSlots[w]!) & ~position.done[w]!;
       for (let left = open; left !== 0; left &= left - 1) {
         const slot = lowestSlot(w, left);
         if (slot === deadlineSlot) continue;
@@ -281,7 +290,7 @@ export class Branches {
         if (result === position.state) {
           if (kind === WRITE && this.#isWorthOverwriting(slot, deadlineSlot))
             this.#add(FIRST_SLOT_CHOICE + slot, this.#rankOf(result));
-        } else if (kind === CAS) this.#add(FIRST_SLOT_CHOICE + slot, PRIORITY_NOW);
+        } else if (kind === CAS) this.#add(FIRST_SLOT_CHOICE + slot, PRIORITY_FIRST);
         else if (this.#isUsefulState(result, deadlineKind))
           this.#add(FIRST_SLOT_CHOICE + slot, this.#rankOf(result));
       }
@@ -296,7 +305,8 @@ export class Branches {
     let deadAttempt = false;
     for (const of of this.#unknownClasses) {
       const kind = classes.kind[of]!;
-      if (calledCounts[of] === usedCounts[of] || (kind === ATTEMPT && classes.from[of] !== state)) continue;
+      if (calledCounts[of] === usedCounts[of] || (kind === UNKNOWN_CAS && classes.from[of] !== state))
+        continue;
       const choice = FIRST_SLOT_CHOICE + slots + of;
       if (kind === WRITE && classes.to[of] === state) {
         if (this.#isWorthOverwriting(-1, -1)) this.#add(choice, this.#rankOf(state));
@@ -341,7 +351,7 @@ export class Branches {
     const attempts = this.#casByExpectedState;
     for (let of = attempts.first(state); of >= 0; of = attempts.next(of)) {
       const to = classes.to[of]!;
-      if (to !== state && this.#targetedInRound[to] === this.#round && this.#hasAvailableUnknown(of))
+      if (to !== state && this.#targetRoundByState[to] === this.#round && this.#hasAvailableUnknown(of))
         this.#add(FIRST_SLOT_CHOICE + slots + of, this.#rankOf(to));
     }
   }
@@ -362,7 +372,7 @@ export class Branches {
     const except = deadlineSlot < 0 ? slotOf[position.deadline]! : deadlineSlot;
     let more = false;
     for (let w = 0; w < position.wordCount && !more; w++) {
-      const open = position.total[w]! & ~position.done[w]! & ~position.maybeDone[w]!;
+      const open = position.alwaysLegalSlots[w]! & ~position.done[w]! & ~position.maybeDone[w]!;
       for (let left = open; left !== 0 && !more; left &= left - 1) {
         const other = lowestSlot(w, left);
         more = other !== slot && other !== except;
@@ -370,7 +380,7 @@ export class Branches {
     }
     if (!more || hasOpaqueOperations || this.#updates) return more;
     for (let w = 0; w < position.wordCount; w++) {
-      for (let left = position.partial[w]! & ~position.done[w]!; left !== 0; left &= left - 1) {
+      for (let left = position.conditionalSlots[w]! & ~position.done[w]!; left !== 0; left &= left - 1) {
         if (classes.from[classOf[position.operationBySlot[lowestSlot(w, left)]!]!] === position.state)
           return true;
       }

@@ -4,7 +4,7 @@
  */
 import type { Budget } from '../budget.ts';
 import { KeyInterner } from '../key.ts';
-import { ATTEMPT, CAS, NONE, NOOP, OPAQUE, PURE, READ, REJECT, UPDATE, WRITE } from '../kinds.ts';
+import { UNKNOWN_CAS, CAS, NONE, NOOP, OPAQUE, PURE, READ, FAILED_CAS, UPDATE, WRITE } from '../kinds.ts';
 import { ILLEGAL, type Model, type Operation } from '../model.ts';
 import { ABSENT, type StateTable } from '../states.ts';
 
@@ -13,7 +13,7 @@ export const NO_STATE = -1;
 /** The result of a step that leads to a state without a number. No operation observes such a state. */
 const UNNUMBERED_STATE = -2;
 
-export class Classes<S, I, O> {
+export class OperationClasses<S, I, O> {
   readonly kind: number[] = [];
   /** For each class of operations, the state that a read returned or a compare-and-set expects. */
   readonly from: number[] = [];
@@ -59,7 +59,7 @@ export class Classes<S, I, O> {
       case 'read':
         return this.#add(READ, this.#states.intern(effect.state), NONE, operation);
       case 'reject':
-        return this.#add(REJECT, this.#states.intern(effect.state), NONE, operation);
+        return this.#add(FAILED_CAS, this.#states.intern(effect.state), NONE, operation);
       case 'write': {
         return this.#add(WRITE, NONE, this.#states.intern(effect.state), operation);
       }
@@ -68,7 +68,7 @@ export class Classes<S, I, O> {
         // A compare-and-set of unknown outcome is always legal, but changes the state only if the comparison matches.
         const certain = effect.kind === 'cas' && operation.return !== Infinity;
         const from = this.#states.intern(effect.from);
-        return this.#add(certain ? CAS : ATTEMPT, from, this.#states.intern(effect.to), operation);
+        return this.#add(certain ? CAS : UNKNOWN_CAS, from, this.#states.intern(effect.to), operation);
       }
       case 'update':
         return this.#classByKey(UPDATE, operation, effect.shows?.bind(effect));
@@ -84,13 +84,13 @@ export class Classes<S, I, O> {
         return state;
       case READ:
         return state === this.from[of] ? state : NO_STATE;
-      case REJECT:
+      case FAILED_CAS:
         return state === this.from[of] ? NO_STATE : state;
       case WRITE:
         return this.to[of]!;
       case CAS:
         return state === this.from[of] ? this.to[of]! : NO_STATE;
-      case ATTEMPT:
+      case UNKNOWN_CAS:
         return state === this.from[of] ? this.to[of]! : state;
       default:
         return this.#applyClass(state, of, true);
@@ -129,7 +129,7 @@ export class Classes<S, I, O> {
    * supported.
    */
   classFor(kind: number, from: number, to: number, isKnown: boolean): number {
-    return this.#add(kind === CAS && !isKnown ? ATTEMPT : kind, from, to, undefined);
+    return this.#add(kind === CAS && !isKnown ? UNKNOWN_CAS : kind, from, to, undefined);
   }
 
   #classByKey(kind: number, operation: Operation<I, O>, shows: ((state: S) => boolean) | undefined): number {

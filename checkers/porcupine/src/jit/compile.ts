@@ -15,8 +15,8 @@
  *   operations are enough. The r called first are kept, because they are available whenever the others are.
  */
 import type { Budget } from '../budget.ts';
-import { Classes } from './classes.ts';
-import { ATTEMPT, NOOP, OPAQUE, PURE, READ, REJECT, UPDATE, WRITE } from '../kinds.ts';
+import { OperationClasses } from './classes.ts';
+import { UNKNOWN_CAS, NOOP, OPAQUE, PURE, READ, FAILED_CAS, UPDATE, WRITE } from '../kinds.ts';
 import { StateDemand } from './demand.ts';
 import { ObservationHorizon } from './horizon.ts';
 import { selectRows, columnsFor, inOrderOfCalls, layOut, NEVER_RETURNS, type Columns } from './layout.ts';
@@ -40,7 +40,7 @@ export interface SearchProblem {
   /** The event position of each operation's return. */
   readonly returnedAt: Int32Array;
   readonly classes: Pick<
-    Classes<unknown, unknown, unknown>,
+    OperationClasses<unknown, unknown, unknown>,
     'kind' | 'from' | 'to' | 'size' | 'bytes' | 'result' | 'peekResult'
   >;
   readonly states: Pick<StateTable<unknown>, 'size'>;
@@ -64,7 +64,7 @@ export interface CompiledProblem<S, I, O> extends SearchProblem {
   readonly givenOperations: PartitionOperations<I, O>;
   /** The index in `givenOperations` of each operation. Operations are numbered in call order. */
   readonly positions: Int32Array;
-  readonly classes: Classes<S, I, O>;
+  readonly classes: OperationClasses<S, I, O>;
   readonly states: StateTable<S>;
 }
 
@@ -88,7 +88,7 @@ export function compile<S, I, O>(
   hints = true,
 ): CompiledProblem<S, I, O> {
   const states = new StateTable<S>(model);
-  const classes = new Classes<S, I, O>(model, states, budget, hints);
+  const classes = new OperationClasses<S, I, O>(model, states, budget, hints);
   const initial = states.intern(model.init());
   const columns = columnsFor(operations.length);
   const { positions, classOf, call, return: end } = columns;
@@ -110,14 +110,14 @@ export function compileRead<S, I, O>(
   { givenOperations, kindOf, from, to, call, return: end, states, initial }: History<S, I, O>,
   budget: Budget,
 ): CompiledProblem<S, I, O> {
-  const classes = new Classes<S, I, O>(model, states, budget, true);
+  const classes = new OperationClasses<S, I, O>(model, states, budget, true);
   const positions = new Int32Array(call.length);
   const classOf = new Int32Array(call.length);
   for (let i = 0; i < call.length; i++) {
     budget.tick();
     positions[i] = i;
     const kind = kindOf[i]!;
-    const isLeftOut = end[i] === Infinity && (kind === NOOP || kind === READ || kind === REJECT);
+    const isLeftOut = end[i] === Infinity && (kind === NOOP || kind === READ || kind === FAILED_CAS);
     classOf[i] = isLeftOut ? NO_CLASS : classes.classFor(kind, from[i]!, to[i]!, end[i] !== Infinity);
   }
   const columns = { positions, classOf, call, return: end };
@@ -138,12 +138,12 @@ function buildProblem<S, I, O>(
     classes.kind.some((kind) => kind === OPAQUE || kind === PURE) ||
     (classes.kind.includes(UPDATE) && !model.lineage);
   const seen = observedRangesOf(classes, horizon, telling);
-  const kept = opaque ? telling : dropUnseen(telling, seen, classes);
+  const kept = opaque ? telling : dropUnobservedOperations(telling, seen, classes);
   const laid = kept === telling ? all : layOut(kept);
   // Dropping operations shifts the event positions, so the lookahead table (`ObservationHorizon`) must be rebuilt.
   const final = kept === telling ? horizon : new ObservationHorizon(model, states, classes, laid, budget);
   const seenNow = kept === telling ? seen : observedRangesOf(classes, final, kept);
-  if (!opaque) mergeUnseen(kept, seenNow, classes.kind);
+  if (!opaque) mergeUnobservedWrites(kept, seenNow, classes.kind);
   const demand = new StateDemand(classes, final, states.size, laid, initial);
   return {
     givenOperations: given,
@@ -167,7 +167,7 @@ function changesNothing<S, I, O>(model: Model<S, I, O>, { input, output }: Opera
 type ObservedRanges = Map<number, { readonly first: number; readonly last: number }>;
 
 function observedRangesOf<S, I, O>(
-  { kind, to, contributionTests: shows }: Classes<S, I, O>,
+  { kind, to, contributionTests: shows }: OperationClasses<S, I, O>,
   horizon: ObservationHorizon<S, I, O>,
   { classOf, return: end }: Columns,
 ): ObservedRanges {
@@ -175,7 +175,7 @@ function observedRangesOf<S, I, O>(
   for (let i = 0; i < classOf.length; i++) {
     const of = classOf[i]!;
     if (end[i] !== Infinity || seen.has(of)) continue;
-    if (kind[of] === UPDATE) seen.set(of, horizon.window(shows[of] ?? (() => true)));
+    if (kind[of] === UPDATE) seen.set(of, horizon.observationRange(shows[of] ?? (() => true)));
     else if (kind[of] === OPAQUE) seen.set(of, { first: -1, last: NEVER_RETURNS });
     else seen.set(of, { first: horizon.firstOf(to[of]!), last: horizon.lastOf(to[of]!) });
   }
@@ -187,7 +187,7 @@ function hasUnobservedClass(seen: ObservedRanges): boolean {
   return false;
 }
 
-function dropUnseen(
+function dropUnobservedOperations(
   columns: Columns,
   seen: ObservedRanges,
   { kind, from }: SearchProblem['classes'],
@@ -195,7 +195,7 @@ function dropUnseen(
   if (!hasUnobservedClass(seen)) return columns;
   const { classOf, return: end } = columns;
   let rejects = 0;
-  for (let i = 0; i < classOf.length; i++) if (kind[classOf[i]!] === REJECT) rejects++;
+  for (let i = 0; i < classOf.length; i++) if (kind[classOf[i]!] === FAILED_CAS) rejects++;
   const stays = new Int32Array(classOf.length);
   let staying = 0;
   const kept = new Map<number, number>();
@@ -204,7 +204,7 @@ function dropUnseen(
     if (end[i] === Infinity && seen.get(of)!.last < 0) {
       // Group interchangeable operations: any two unobserved writes, any two unobserved append-like operations, or two
       // cas operations of unknown outcome that expect the same state.
-      const alike = kind[of] === ATTEMPT ? from[of]! : -kind[of]!;
+      const alike = kind[of] === UNKNOWN_CAS ? from[of]! : -kind[of]!;
       const before = kept.get(alike) ?? 0;
       kept.set(alike, before + 1);
       if (before >= rejects) continue;
@@ -218,7 +218,11 @@ function dropUnseen(
  * Merges all unobserved writes of unknown outcome into one class, because no operation can distinguish their results.
  * Does the same for append-like operations.
  */
-function mergeUnseen({ classOf, return: end }: Columns, seen: ObservedRanges, kind: readonly number[]): void {
+function mergeUnobservedWrites(
+  { classOf, return: end }: Columns,
+  seen: ObservedRanges,
+  kind: readonly number[],
+): void {
   if (!hasUnobservedClass(seen)) return;
   const one = new Map<number, number>();
   for (let i = 0; i < classOf.length; i++) {

@@ -10,8 +10,8 @@
  * updates derived it, back to the last write. An operation that leads to any state in the lineage may still produce the
  * state.
  */
-import type { Classes } from './classes.ts';
-import { ATTEMPT, CAS, READ, WRITE } from '../kinds.ts';
+import type { OperationClasses } from './classes.ts';
+import { UNKNOWN_CAS, CAS, READ, WRITE } from '../kinds.ts';
 import type { ObservationHorizon, ObservedOperations } from './horizon.ts';
 
 const NEVER_NEEDED = -1;
@@ -32,7 +32,7 @@ export class StateDemand {
   readonly #horizon: Pick<ObservationHorizon<unknown, unknown, unknown>, 'parentOf'>;
 
   constructor(
-    { kind, from, to }: Pick<Classes<unknown, unknown, unknown>, 'kind' | 'from' | 'to'>,
+    { kind, from, to }: Pick<OperationClasses<unknown, unknown, unknown>, 'kind' | 'from' | 'to'>,
     horizon: Pick<ObservationHorizon<unknown, unknown, unknown>, 'parentOf' | 'updates'>,
     states: number,
     operations: ObservedOperations,
@@ -54,7 +54,7 @@ export class StateDemand {
           operations.calledAt[i]!,
         );
       }
-      if (kind[of] !== WRITE && kind[of] !== CAS && kind[of] !== ATTEMPT) continue;
+      if (kind[of] !== WRITE && kind[of] !== CAS && kind[of] !== UNKNOWN_CAS) continue;
       source[to[of]!] = 1;
       // Skip writes of unknown outcome if the history has no append-like operations: `Foresight` counts those writes
       // itself.

@@ -13,8 +13,8 @@
  * a read of 2 an observer of 1.
  */
 import type { Budget } from '../budget.ts';
-import type { Classes } from './classes.ts';
-import { ATTEMPT, CAS, READ, REJECT, UPDATE } from '../kinds.ts';
+import type { OperationClasses } from './classes.ts';
+import { UNKNOWN_CAS, CAS, READ, FAILED_CAS, UPDATE } from '../kinds.ts';
 import type { Model } from '../model.ts';
 import type { StateTable } from '../states.ts';
 
@@ -33,11 +33,11 @@ export interface ObservedOperations {
 
 export class ObservationHorizon<S, I, O> {
   /** For each state, the first call and the last return among the operations that observe the state. */
-  readonly first: number[] = [];
-  readonly last: number[] = [];
+  readonly firstCallByState: number[] = [];
+  readonly lastReturnByState: number[] = [];
   /** For each state, the last return of a failed cas that expected the state. */
-  readonly lastReject: number[] = [];
-  /** The maximum of `lastReject` over all states. */
+  readonly lastFailedCasByState: number[] = [];
+  /** The maximum of `lastFailedCasByState` over all states. */
   latestReject = NEVER_OBSERVED;
   /** True if the history has operations such as append and the model lists a state's predecessors (`lineage`). */
   readonly updates: boolean;
@@ -50,7 +50,7 @@ export class ObservationHorizon<S, I, O> {
   constructor(
     model: Model<S, I, O>,
     states: StateTable<S>,
-    classes: Classes<S, I, O>,
+    classes: OperationClasses<S, I, O>,
     operations: ObservedOperations,
     budget: Budget,
   ) {
@@ -61,26 +61,26 @@ export class ObservationHorizon<S, I, O> {
     for (let i = 0; i < operations.count; i++) {
       const of = operations.classOf[i]!;
       const kind = classes.kind[of];
-      if (kind !== READ && kind !== REJECT && kind !== CAS) continue;
+      if (kind !== READ && kind !== FAILED_CAS && kind !== CAS) continue;
       const state = classes.from[of]!;
       const returned = operations.returnedAt[i]!;
       this.#recordObservation(state, operations.calledAt[i]!, returned);
-      if (kind === REJECT) this.#reject(state, returned);
+      if (kind === FAILED_CAS) this.#recordFailedCas(state, returned);
     }
-    this.#followAttempts(classes);
+    this.#propagateThroughUnknownCas(classes);
   }
 
   /** Returns the event position of the last return of an operation that observes the state, or -1. */
   lastOf(state: number): number {
-    return this.last[state] ?? NEVER_OBSERVED;
+    return this.lastReturnByState[state] ?? NEVER_OBSERVED;
   }
 
   firstOf(state: number): number {
-    return this.first[state] ?? Infinity;
+    return this.firstCallByState[state] ?? Infinity;
   }
 
   lastRejectOf(state: number): number {
-    return this.lastReject[state] ?? NEVER_OBSERVED;
+    return this.lastFailedCasByState[state] ?? NEVER_OBSERVED;
   }
 
   /** Returns the state from which one append-like operation leads to `state`, or -1 if none is known. */
@@ -89,7 +89,7 @@ export class ObservationHorizon<S, I, O> {
   }
 
   /** Returns the first call and last return among observers of states matching `of`. `last` is -1 if there are none. */
-  window(of: (state: S) => boolean): { first: number; last: number } {
+  observationRange(of: (state: S) => boolean): { first: number; last: number } {
     const window = { first: Infinity, last: NEVER_OBSERVED };
     for (const state of this.#maximalStates()) {
       if (!of(this.#states.get(state))) continue;
@@ -109,7 +109,7 @@ export class ObservationHorizon<S, I, O> {
   #maximalStates(): readonly number[] {
     if (this.#leaves === undefined) {
       const hasChild = new Set(this.#parent);
-      this.#leaves = [...this.last.keys()].filter(
+      this.#leaves = [...this.lastReturnByState.keys()].filter(
         (state) => this.lastOf(state) !== NEVER_OBSERVED && !hasChild.has(state),
       );
     }
@@ -123,8 +123,8 @@ export class ObservationHorizon<S, I, O> {
       // An observer of a state also observes the state's ancestors. If this state's interval already covers the
       // observer, so do theirs.
       if (this.firstOf(at) <= called && this.lastOf(at) >= returned) return;
-      this.first[at] = Math.min(this.firstOf(at), called);
-      this.last[at] = Math.max(this.lastOf(at), returned);
+      this.firstCallByState[at] = Math.min(this.firstOf(at), called);
+      this.lastReturnByState[at] = Math.max(this.lastOf(at), returned);
       this.#budget.tick();
     }
   }
@@ -147,20 +147,20 @@ export class ObservationHorizon<S, I, O> {
   }
 
   #grow(): void {
-    while (this.last.length < this.#states.size) {
-      this.first.push(Infinity);
-      this.last.push(NEVER_OBSERVED);
-      this.lastReject.push(NEVER_OBSERVED);
+    while (this.lastReturnByState.length < this.#states.size) {
+      this.firstCallByState.push(Infinity);
+      this.lastReturnByState.push(NEVER_OBSERVED);
+      this.lastFailedCasByState.push(NEVER_OBSERVED);
     }
   }
 
-  #reject(state: number, returned: number): void {
-    this.lastReject[state] = Math.max(this.lastRejectOf(state), returned);
+  #recordFailedCas(state: number, returned: number): void {
+    this.lastFailedCasByState[state] = Math.max(this.lastRejectOf(state), returned);
     this.latestReject = Math.max(this.latestReject, returned);
   }
 
-  #followAttempts(classes: Classes<S, I, O>): void {
-    const attempts = [...classes.kind.keys()].filter((of) => classes.kind[of] === ATTEMPT);
+  #propagateThroughUnknownCas(classes: OperationClasses<S, I, O>): void {
+    const attempts = [...classes.kind.keys()].filter((of) => classes.kind[of] === UNKNOWN_CAS);
     for (let news = true; news;) {
       news = false;
       for (const of of attempts) {

@@ -6,7 +6,12 @@
 import { CAS, READ, UPDATE, WRITE } from '../kinds.ts';
 import type { SearchProblem } from './compile.ts';
 import { lowestSlot } from './slots.ts';
-import { FIRST_SLOT_CHOICE, CHOICE_PASS, CHOICE_TAKE, type Position } from './position.ts';
+import {
+  FIRST_SLOT_CHOICE,
+  CHOICE_ALREADY_LINEARIZED,
+  CHOICE_LINEARIZE_NOW,
+  type Position,
+} from './position.ts';
 
 const NO_INDEX = -1;
 
@@ -51,7 +56,7 @@ export class Lookahead {
       return this.#mayLeaveState(choice, classes.kind[choice - FIRST_SLOT_CHOICE - slots]!, -1);
     const slot = choice < FIRST_SLOT_CHOICE ? slotOf[position.deadline]! : choice - FIRST_SLOT_CHOICE;
     const of = classOf[position.operationBySlot[slot]!]!;
-    if (choice !== CHOICE_PASS) return this.#mayLeaveState(choice, classes.kind[of]!, slot);
+    if (choice !== CHOICE_ALREADY_LINEARIZED) return this.#mayLeaveState(choice, classes.kind[of]!, slot);
     return classes.kind[of] !== WRITE || this.#mayHaveTakenEffectEarlier(classes.to[of]!);
   }
 
@@ -70,7 +75,7 @@ export class Lookahead {
     if (due <= event || !this.#isUnreachableAfter(state, event - 1)) return false;
     const called = demand.lastObservingCall(state);
     for (let w = 0; w < position.wordCount; w++) {
-      const open = position.pure[w]! | position.total[w]! | position.partial[w]!;
+      const open = position.readOnlySlots[w]! | position.alwaysLegalSlots[w]! | position.conditionalSlots[w]!;
       for (let left = open & ~position.done[w]! & ~position.maybeDone[w]!; left !== 0; left &= left - 1) {
         const operation = position.operationBySlot[lowestSlot(w, left)]!;
         if (returnedAt[operation]! >= due) continue;
@@ -89,7 +94,7 @@ export class Lookahead {
     const { state, event } = this.#position;
     // Count the returning operation as a possible producer of the state, unless this choice linearizes it. With appends
     // it counts even then, because it may store a state from which appends lead to this state.
-    const until = choice !== CHOICE_TAKE || horizon.updates ? event - 1 : event;
+    const until = choice !== CHOICE_LINEARIZE_NOW || horizon.updates ? event - 1 : event;
     if (!this.#isUnreachableAfter(state, until)) return true;
     const result = this.#position.resultOf(choice);
     if (result === state) return true;
@@ -97,7 +102,7 @@ export class Lookahead {
     // An append-like operation is harmless if the same future operation also needs its result. Calls have unique
     // positions, so equal positions identify the same operation.
     if (due > event && !(kind === UPDATE && demand.lastNeedingCall(result) === due)) return false;
-    return !this.#isAwaited(state, slot);
+    return !this.#isRequiredByPending(state, slot);
   }
 
   /**
@@ -108,7 +113,7 @@ export class Lookahead {
     const { demand } = this.#problem;
     const { state, event } = this.#position;
     if (!this.#isUnreachableAfter(to, event)) return true;
-    if (demand.lastNeedingCall(to) <= event && !this.#isAwaited(to, -1)) return true;
+    if (demand.lastNeedingCall(to) <= event && !this.#isRequiredByPending(to, -1)) return true;
     return this.#leadsTo(state, to) || this.#leadsTo(to, state);
   }
 
@@ -132,12 +137,14 @@ export class Lookahead {
   }
 
   /** Returns whether a pending operation, other than the one in slot `except`, is legal only in this state. */
-  #isAwaited(state: number, except: number): boolean {
+  #isRequiredByPending(state: number, except: number): boolean {
     const position = this.#position;
     const { classes, classOf } = this.#problem;
     for (let w = 0; w < position.wordCount; w++) {
       const undone =
-        (position.pure[w]! | position.partial[w]!) & ~position.done[w]! & ~position.maybeDone[w]!;
+        (position.readOnlySlots[w]! | position.conditionalSlots[w]!) &
+        ~position.done[w]! &
+        ~position.maybeDone[w]!;
       for (let left = undone; left !== 0; left &= left - 1) {
         const slot = lowestSlot(w, left);
         const of = classOf[position.operationBySlot[slot]!]!;

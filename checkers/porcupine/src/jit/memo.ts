@@ -10,7 +10,7 @@
  *
  * Entries are located by the hash of (e, state) and compared exactly.
  */
-import type { SpentTable } from './spent.ts';
+import type { MultisetTable } from './spent.ts';
 
 const HEADER_SIZE = 4;
 /** Maximum comparisons per lookup. Giving up early causes repeated work, never a wrong verdict. */
@@ -19,17 +19,17 @@ const MAX_COMPARISONS = 4096;
 export class Memo {
   readonly #wordsPerSet: number;
   readonly #entrySize: number;
-  readonly #spentTable: SpentTable;
+  readonly #multisetTable: MultisetTable;
   /** Entry layout: e, state, spent, offset of the next entry in the bucket, then the words of D and of K. */
   #entries: Int32Array;
   #bucketHeads = new Int32Array(1 << 10).fill(-1);
   #usedLength = 0;
   #count = 0;
 
-  constructor(words: number, spent: SpentTable) {
+  constructor(words: number, spent: MultisetTable) {
     this.#wordsPerSet = words;
     this.#entrySize = HEADER_SIZE + 2 * words;
-    this.#spentTable = spent;
+    this.#multisetTable = spent;
     this.#entries = new Int32Array(this.#entrySize << 8);
   }
 
@@ -60,7 +60,7 @@ export class Memo {
       if (entries[at] !== e || entries[at + 1] !== state) continue;
       if (
         this.#coversConfiguration(at, done, either, pure) &&
-        this.#spentTable.isSubset(entries[at + 2]!, spent)
+        this.#multisetTable.isSubset(entries[at + 2]!, spent)
       )
         return true;
     }

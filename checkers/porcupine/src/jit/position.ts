@@ -3,7 +3,7 @@
  *
  * A configuration consists of a state, the pending operations of known outcome that are linearized (`done`), those that
  * may count as either linearized or not (`maybeDone`), and the operations of unknown outcome used so far
- * (`spentUnknowns`). It represents all concrete configurations obtained by resolving `maybeDone`. These rules keep that
+ * (`usedUnknownsSetId`). It represents all concrete configurations obtained by resolving `maybeDone`. These rules keep that
  * representation exact:
  *
  * - An operation that leaves the current state unchanged may or may not have run here, so it joins `maybeDone`.
@@ -17,15 +17,15 @@
  *   same states, so it joins `done`.
  */
 import { NO_STATE } from './classes.ts';
-import { ATTEMPT, CAS, OPAQUE, UPDATE, WRITE } from '../kinds.ts';
+import { UNKNOWN_CAS, CAS, OPAQUE, UPDATE, WRITE } from '../kinds.ts';
 import type { SearchProblem } from './compile.ts';
-import { EMPTY_MULTISET, SpentTable } from './spent.ts';
+import { EMPTY_MULTISET, MultisetTable } from './spent.ts';
 import { lowestSlot } from './slots.ts';
 
 /** Choice: the returning operation counts as already linearized. */
-export const CHOICE_PASS = 0;
+export const CHOICE_ALREADY_LINEARIZED = 0;
 /** Choice: the returning operation is linearized now. */
-export const CHOICE_TAKE = 1;
+export const CHOICE_LINEARIZE_NOW = 1;
 /**
  * The first choice number that linearizes another operation before the returning one: `FIRST_SLOT_CHOICE + slot` for the pending
  * operation in that slot, and `FIRST_SLOT_CHOICE + slots + class` for an operation of unknown outcome.
@@ -35,20 +35,20 @@ export const FIRST_SLOT_CHOICE = 2;
 export class Position {
   event = 0;
   state: number;
-  spentUnknowns = EMPTY_MULTISET;
+  usedUnknownsSetId = EMPTY_MULTISET;
   readonly wordCount: number;
   readonly done: Int32Array;
   readonly maybeDone: Int32Array;
-  /** Bit sets of the pending operations that are read-only (`pure`), always legal (`total`), or neither (`partial`). */
-  readonly pure: Int32Array;
-  readonly total: Int32Array;
-  readonly partial: Int32Array;
+  /** Bit sets of the pending operations that are read-only (`readOnlySlots`), always legal (`alwaysLegalSlots`), or neither (`conditionalSlots`). */
+  readonly readOnlySlots: Int32Array;
+  readonly alwaysLegalSlots: Int32Array;
+  readonly conditionalSlots: Int32Array;
   /** The pending operation in each slot. */
   readonly operationBySlot: Int32Array;
   /** For each group of interchangeable operations of unknown outcome, how many were called and how many linearized. */
   readonly calledCounts: Int32Array;
   readonly usedCounts: Int32Array;
-  readonly spentTable = new SpentTable();
+  readonly multisetTable = new MultisetTable();
   readonly problem: SearchProblem;
 
   constructor(problem: SearchProblem) {
@@ -57,9 +57,9 @@ export class Position {
     this.wordCount = Math.ceil(problem.slots / 32);
     this.done = new Int32Array(this.wordCount);
     this.maybeDone = new Int32Array(this.wordCount);
-    this.pure = new Int32Array(this.wordCount);
-    this.total = new Int32Array(this.wordCount);
-    this.partial = new Int32Array(this.wordCount);
+    this.readOnlySlots = new Int32Array(this.wordCount);
+    this.alwaysLegalSlots = new Int32Array(this.wordCount);
+    this.conditionalSlots = new Int32Array(this.wordCount);
     this.operationBySlot = new Int32Array(problem.slots).fill(-1);
     this.calledCounts = new Int32Array(problem.classes.size);
     this.usedCounts = new Int32Array(problem.classes.size);
@@ -92,10 +92,10 @@ export class Position {
     const { classOf, slotOf, slots } = this.problem;
     const operation = this.deadline;
     const slot = slotOf[operation]!;
-    if (choice === CHOICE_PASS || choice === CHOICE_TAKE) {
+    if (choice === CHOICE_ALREADY_LINEARIZED || choice === CHOICE_LINEARIZE_NOW) {
       this.#vacateSlot(slot);
       this.event++;
-      if (choice === CHOICE_TAKE) this.#linearize(classOf[operation]!, -1);
+      if (choice === CHOICE_LINEARIZE_NOW) this.#linearize(classOf[operation]!, -1);
       return;
     }
     // Another operation goes first, so the returning operation can no longer count as already linearized. It will be
@@ -109,7 +109,7 @@ export class Position {
       this.#linearize(classOf[this.operationBySlot[other]!]!, slot);
     } else {
       const of = choice - FIRST_SLOT_CHOICE - slots;
-      this.spentUnknowns = this.spentTable.spend(this.spentUnknowns, of);
+      this.usedUnknownsSetId = this.multisetTable.withOperation(this.usedUnknownsSetId, of);
       this.usedCounts[of]!++;
       this.#linearize(of, slot);
     }
@@ -121,8 +121,8 @@ export class Position {
    */
   resultOf(choice: number): number {
     const { classes, classOf, slots } = this.problem;
-    if (choice === CHOICE_PASS) return this.state;
-    if (choice === CHOICE_TAKE) return classes.peekResult(this.state, classOf[this.deadline]!);
+    if (choice === CHOICE_ALREADY_LINEARIZED) return this.state;
+    if (choice === CHOICE_LINEARIZE_NOW) return classes.peekResult(this.state, classOf[this.deadline]!);
     if (choice < FIRST_SLOT_CHOICE + slots)
       return classes.peekResult(this.state, classOf[this.operationBySlot[choice - FIRST_SLOT_CHOICE]!]!);
     return classes.peekResult(this.state, choice - FIRST_SLOT_CHOICE - slots);
@@ -153,7 +153,7 @@ export class Position {
     const bit = 1 << (slot & 31);
     const { classes, classOf } = this.problem;
     const result = classes.peekResult(this.state, classOf[operation]!);
-    if ((this.pure[word]! & bit) !== 0) {
+    if ((this.readOnlySlots[word]! & bit) !== 0) {
       if (result !== NO_STATE) this.done[word]! |= bit;
     } else if (result === this.state) this.maybeDone[word]! |= bit;
   }
@@ -161,12 +161,13 @@ export class Position {
   #linearize(of: number, deadlineSlot: number): void {
     const { classes } = this.problem;
     this.state = classes.result(this.state, of);
-    if (classes.kind[of] === WRITE) this.#hideOverwritten(deadlineSlot);
+    if (classes.kind[of] === WRITE) this.#markPossiblyOverwritten(deadlineSlot);
     for (let w = 0; w < this.wordCount; w++) {
-      for (let left = this.pure[w]! & ~this.done[w]!; left !== 0; left &= left - 1) {
+      for (let left = this.readOnlySlots[w]! & ~this.done[w]!; left !== 0; left &= left - 1) {
         if (this.#stateAfterLowestSlot(w, left) !== NO_STATE) this.done[w]! |= left & -left;
       }
-      const open = (this.total[w]! | this.partial[w]!) & ~this.done[w]! & ~this.maybeDone[w]!;
+      const open =
+        (this.alwaysLegalSlots[w]! | this.conditionalSlots[w]!) & ~this.done[w]! & ~this.maybeDone[w]!;
       for (let left = open; left !== 0; left &= left - 1) {
         if (this.#stateAfterLowestSlot(w, left) === this.state) this.maybeDone[w]! |= left & -left;
       }
@@ -180,9 +181,9 @@ export class Position {
     return classes.peekResult(this.state, classOf[this.operationBySlot[slot]!]!);
   }
 
-  #hideOverwritten(deadlineSlot: number): void {
+  #markPossiblyOverwritten(deadlineSlot: number): void {
     for (let w = 0; w < this.wordCount; w++)
-      this.maybeDone[w]! |= this.total[w]! & ~this.done[w]! & ~bitOf(w, deadlineSlot);
+      this.maybeDone[w]! |= this.alwaysLegalSlots[w]! & ~this.done[w]! & ~bitOf(w, deadlineSlot);
   }
 
   #occupySlot(operation: number, slot: number): void {
@@ -201,14 +202,14 @@ export class Position {
   #slotsOf(operation: number): Int32Array {
     switch (this.problem.classes.kind[this.problem.classOf[operation]!]) {
       case WRITE:
-      case ATTEMPT:
+      case UNKNOWN_CAS:
       case UPDATE:
-        return this.total;
+        return this.alwaysLegalSlots;
       case CAS:
       case OPAQUE:
-        return this.partial;
+        return this.conditionalSlots;
       default:
-        return this.pure;
+        return this.readOnlySlots;
     }
   }
 }

@@ -57,7 +57,7 @@ export class Search {
     this.#isSampling = sampling;
     this.#position = new Position(problem);
     this.#branches = new Branches(this.#position);
-    this.#memo = new Memo(this.#position.wordCount, this.#position.spentTable);
+    this.#memo = new Memo(this.#position.wordCount, this.#position.multisetTable);
     this.#frameSize = FRAME_SIZE + 2 * this.#position.wordCount;
     this.tries = new Float64Array(problem.classes.size);
   }
@@ -110,14 +110,21 @@ export class Search {
   }
 
   #wasVisited(): boolean {
-    const { event, state, spentUnknowns, done, maybeDone, pure } = this.#position;
+    const {
+      event,
+      state,
+      usedUnknownsSetId: spentUnknowns,
+      done,
+      maybeDone,
+      readOnlySlots: pure,
+    } = this.#position;
     const { hasOpaqueOperations, horizon } = this.#problem;
     const known = !hasOpaqueOperations && horizon.lastOf(state) < event ? UNOBSERVED_STATE : state;
     return this.#memo.covers(event, known, spentUnknowns, done, maybeDone, pure);
   }
 
   #memoize(): void {
-    const { event, state, spentUnknowns, done, maybeDone } = this.#position;
+    const { event, state, usedUnknownsSetId: spentUnknowns, done, maybeDone } = this.#position;
     const frames = this.#frames;
     frames.push(event);
     frames.push(state);
@@ -140,7 +147,7 @@ export class Search {
     const { items } = this.#frames;
     position.rewind(items[frame]!);
     position.state = items[frame + 1]!;
-    position.spentUnknowns = items[frame + 2]!;
+    position.usedUnknownsSetId = items[frame + 2]!;
     while (this.#choices.length > items[frame + 3]!) position.releaseUnknown(this.#choices.pop());
     this.#sharedPrefixLength = Math.min(this.#sharedPrefixLength, this.#choices.length);
     const { wordCount: words } = position;
@@ -179,7 +186,7 @@ export class Search {
   #bytesInUse(): number {
     return (
       this.#memo.bytes +
-      this.#position.spentTable.bytes +
+      this.#position.multisetTable.bytes +
       this.#problem.classes.bytes +
       this.#problem.states.size * 100 +
       this.#frames.bytes +

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import { Random } from '../testing/random.ts';
-import { EMPTY_MULTISET, SpentTable } from './spent.ts';
+import { EMPTY_MULTISET, MultisetTable } from './spent.ts';
 
 /** Arbitrary class numbers, some of them far apart. */
 const CLASS_NUMBERS = [0, 1, 2, 3, 7, 1000, 90_000];
@@ -11,14 +11,14 @@ function multisetKeyOf(steps: readonly number[]): string {
 
 it('two multisets are interned to the same ID exactly when they are equal, in any order', () => {
   const random = new Random(1);
-  const table = new SpentTable();
+  const table = new MultisetTable();
   const ids = new Map<string, number>([['', EMPTY_MULTISET]]);
   for (let walk = 0; walk < 2000; walk++) {
     const steps: number[] = [];
     let id = EMPTY_MULTISET;
     for (let i = random.int(8); i >= 0; i--) {
       const of = CLASS_NUMBERS[random.int(CLASS_NUMBERS.length)]!;
-      id = table.spend(id, of);
+      id = table.withOperation(id, of);
       steps.push(of);
       const multiset = multisetKeyOf(steps);
       expect(ids.get(multiset) ?? id, multiset).toBe(id);
@@ -30,13 +30,13 @@ it('two multisets are interned to the same ID exactly when they are equal, in an
 
 it('the subset test of two multisets agrees with their contents', () => {
   const random = new Random(2);
-  const table = new SpentTable();
+  const table = new MultisetTable();
   const walks = Array.from({ length: 120 }, () => {
     const counts = new Map<number, number>();
     let id = EMPTY_MULTISET;
     for (let i = random.int(7); i > 0; i--) {
       const of = CLASS_NUMBERS[random.int(4)]!;
-      id = table.spend(id, of);
+      id = table.withOperation(id, of);
       counts.set(of, (counts.get(of) ?? 0) + 1);
     }
     return { id, counts };

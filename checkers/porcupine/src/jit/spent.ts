@@ -8,7 +8,7 @@
  */
 import { withDoubleCapacity } from '../grow.ts';
 import { scatterHash } from '../models/hash.ts';
-import { NO_ENTRY, Pairs } from '../pairs.ts';
+import { NO_ENTRY, IntPairMap } from '../pairs.ts';
 
 export const EMPTY_MULTISET = 0;
 
@@ -17,27 +17,27 @@ const HEADER_SIZE = 3;
 const TOTAL_OFFSET = 1;
 const HASH_OFFSET = 2;
 
-export class SpentTable {
+export class MultisetTable {
   /** Each multiset as (class, count) pairs, in ascending class order. */
   #classCounts = new Int32Array(1 << 8);
   #headers = new Int32Array(HEADER_SIZE << 5);
   #size = 1;
   /** Hash table of multiset numbers. The empty multiset is never looked up, so its number marks an empty slot. */
   #hashTable = new Int32Array(1 << 6);
-  /** Cache for `spend`, keyed by (multiset, class). */
-  readonly #spendCache = new Pairs();
+  /** Cache for `withOperation`, keyed by (multiset, class). */
+  readonly #additionCache = new IntPairMap();
 
   get bytes(): number {
     const { byteLength } = this.#classCounts;
-    return byteLength + this.#headers.byteLength + this.#hashTable.byteLength + this.#spendCache.bytes;
+    return byteLength + this.#headers.byteLength + this.#hashTable.byteLength + this.#additionCache.bytes;
   }
 
   /** Returns the number of multiset `id` with one more operation of class `of`. */
-  spend(id: number, of: number): number {
-    const known = this.#spendCache.get(id, of);
+  withOperation(id: number, of: number): number {
+    const known = this.#additionCache.get(id, of);
     if (known !== NO_ENTRY) return known;
     const next = this.#intern(id, of);
-    this.#spendCache.add(id, of, next);
+    this.#additionCache.add(id, of, next);
     return next;
   }
 
@@ -84,7 +84,7 @@ export class SpentTable {
     this.#headers[HEADER_SIZE * number] = end;
     this.#headers[HEADER_SIZE * number + TOTAL_OFFSET] = this.#headers[HEADER_SIZE * id + TOTAL_OFFSET]! + 1;
     this.#headers[HEADER_SIZE * number + HASH_OFFSET] = hash;
-    if (2 * this.#size > this.#hashTable.length) this.#growNumbers();
+    if (2 * this.#size > this.#hashTable.length) this.#growHashTable();
     return number;
   }
 
@@ -118,7 +118,7 @@ export class SpentTable {
     return true;
   }
 
-  #growNumbers(): void {
+  #growHashTable(): void {
     this.#hashTable = new Int32Array(2 * this.#hashTable.length);
     const mask = this.#hashTable.length - 1;
     for (let id = 1; id < this.#size; id++) {

@@ -5,9 +5,9 @@
  * point where it leaves the state unchanged, or right before a write that overwrites its effect.
  */
 import { NO_STATE } from './classes.ts';
-import { ATTEMPT, NOOP, PURE, READ, REJECT, UPDATE, WRITE } from '../kinds.ts';
+import { UNKNOWN_CAS, NOOP, PURE, READ, FAILED_CAS, UPDATE, WRITE } from '../kinds.ts';
 import type { SearchProblem } from './compile.ts';
-import { FIRST_SLOT_CHOICE, CHOICE_PASS, CHOICE_TAKE } from './position.ts';
+import { FIRST_SLOT_CHOICE, CHOICE_ALREADY_LINEARIZED, CHOICE_LINEARIZE_NOW } from './position.ts';
 import type { SearchPath } from './search.ts';
 import { hasSlot, lowestSlot } from './slots.ts';
 
@@ -48,10 +48,10 @@ class WitnessBuilder {
   readonly #insertBefore: Int32Array;
   /**
    * One linked stack per class of the operations of unknown outcome that were called but not linearized. `#unusedByClass`
-   * holds the top of each stack, and `#unusedBefore` the entry below each operation.
+   * holds the top of each stack, and `#previousUnused` the entry below each operation.
    */
   readonly #unusedByClass: Int32Array;
-  readonly #unusedBefore: Int32Array;
+  readonly #previousUnused: Int32Array;
 
   constructor(problem: SearchProblem) {
     const { slots, classOf, classes, initial } = problem;
@@ -64,7 +64,7 @@ class WitnessBuilder {
     this.#insertAfter = new Int32Array(slots).fill(NO_INDEX);
     this.#insertBefore = new Int32Array(slots).fill(NO_INDEX);
     this.#unusedByClass = new Int32Array(classes.size).fill(NO_INDEX);
-    this.#unusedBefore = new Int32Array(classOf.length).fill(NO_INDEX);
+    this.#previousUnused = new Int32Array(classOf.length).fill(NO_INDEX);
   }
 
   replayChoices(choices: SearchPath): Linearization {
@@ -94,37 +94,37 @@ class WitnessBuilder {
     const slot = slotOf[operation]!;
     if (slot < 0) {
       const of = classOf[operation]!;
-      this.#unusedBefore[operation] = this.#unusedByClass[of]!;
+      this.#previousUnused[operation] = this.#unusedByClass[of]!;
       this.#unusedByClass[of] = operation;
       return;
     }
     this.#bySlot[slot] = operation;
     this.#pendingSlots[slot >> 5]! |= 1 << (slot & 31);
-    this.#settlePending(slot);
+    this.#tryLinearizePending(slot);
   }
 
   #applyChoice(choice: number, deadline: number): void {
     const { classOf, slotOf, slots } = this.#problem;
     const slot = slotOf[deadline]!;
-    if (choice === CHOICE_PASS) {
+    if (choice === CHOICE_ALREADY_LINEARIZED) {
       this.#insert(
         deadline,
         this.#insertAfter[slot]! >= 0 ? this.#insertAfter[slot]! : this.#previous[this.#insertBefore[slot]!]!,
       );
-      this.#close(slot);
-    } else if (choice === CHOICE_TAKE) {
-      this.#close(slot);
+      this.#releaseSlot(slot);
+    } else if (choice === CHOICE_LINEARIZE_NOW) {
+      this.#releaseSlot(slot);
       this.#linearize(deadline, classOf[deadline]!, NO_INDEX);
     } else {
       this.#clearInsertionPoints(slot);
       if (choice < FIRST_SLOT_CHOICE + slots) {
         const other = choice - FIRST_SLOT_CHOICE;
-        this.#close(other);
+        this.#releaseSlot(other);
         this.#linearize(this.#bySlot[other]!, classOf[this.#bySlot[other]!]!, slot);
       } else {
         const of = choice - FIRST_SLOT_CHOICE - slots;
         const operation = this.#unusedByClass[of]!;
-        this.#unusedByClass[of] = this.#unusedBefore[operation]!;
+        this.#unusedByClass[of] = this.#previousUnused[operation]!;
         this.#linearize(operation, of, slot);
       }
     }
@@ -139,9 +139,10 @@ class WitnessBuilder {
       for (let left = this.#pendingSlots[w]!; left !== 0; left &= left - 1) {
         const slot = lowestSlot(w, left);
         if (hides && slot !== deadlineSlot && !this.#mayHaveRun(slot)) {
-          if (isTotal(classes.kind[classOf[this.#bySlot[slot]!]!]!)) this.#insertBefore[slot] = operation + 1;
+          if (isAlwaysLegal(classes.kind[classOf[this.#bySlot[slot]!]!]!))
+            this.#insertBefore[slot] = operation + 1;
         }
-        this.#settlePending(slot);
+        this.#tryLinearizePending(slot);
       }
     }
   }
@@ -150,7 +151,7 @@ class WitnessBuilder {
    * Checks a pending operation against the current state. A read-only operation is linearized if it is legal. Any other
    * operation is recorded as possibly having run here if it would leave the state unchanged.
    */
-  #settlePending(slot: number): void {
+  #tryLinearizePending(slot: number): void {
     const { classes, classOf } = this.#problem;
     const operation = this.#bySlot[slot]!;
     const of = classOf[operation]!;
@@ -158,7 +159,7 @@ class WitnessBuilder {
     if (isPure(classes.kind[of]!)) {
       if (result === NO_STATE) return;
       this.#insert(operation, this.#tail);
-      this.#close(slot);
+      this.#releaseSlot(slot);
     } else if (result === this.#state && !this.#mayHaveRun(slot)) this.#insertAfter[slot] = this.#tail;
   }
 
@@ -171,7 +172,7 @@ class WitnessBuilder {
     this.#insertBefore[slot] = NO_INDEX;
   }
 
-  #close(slot: number): void {
+  #releaseSlot(slot: number): void {
     this.#pendingSlots[slot >> 5]! &= ~(1 << (slot & 31));
     this.#clearInsertionPoints(slot);
   }
@@ -189,9 +190,9 @@ class WitnessBuilder {
 }
 
 function isPure(kind: number): boolean {
-  return kind === NOOP || kind === READ || kind === REJECT || kind === PURE;
+  return kind === NOOP || kind === READ || kind === FAILED_CAS || kind === PURE;
 }
 
-function isTotal(kind: number): boolean {
-  return kind === WRITE || kind === ATTEMPT || kind === UPDATE;
+function isAlwaysLegal(kind: number): boolean {
+  return kind === WRITE || kind === UNKNOWN_CAS || kind === UPDATE;
 }

@@ -3,7 +3,7 @@
  * operation returns. Until then, a read may return anything and imposes no constraint, and a compare-and-set (cas) may
  * succeed or fail.
  */
-import { ATTEMPT, CAS, OPAQUE, PURE, READ, REJECT, UPDATE, WRITE } from '../kinds.ts';
+import { UNKNOWN_CAS, CAS, OPAQUE, PURE, READ, FAILED_CAS, UPDATE, WRITE } from '../kinds.ts';
 import { ILLEGAL, type Model } from '../model.ts';
 import type { State, StatePool } from './state-pool.ts';
 
@@ -39,7 +39,7 @@ export class Action<S> {
 
   /** True if the action is known to be legal in every state. */
   get isTotal(): boolean {
-    return this.kind === WRITE || this.kind === ATTEMPT || this.kind === UPDATE;
+    return this.kind === WRITE || this.kind === UNKNOWN_CAS || this.kind === UPDATE;
   }
 
   /** Returns the next state, or undefined if the action is illegal in `state`. */
@@ -47,13 +47,13 @@ export class Action<S> {
     switch (this.kind) {
       case READ:
         return state === this.from ? state : undefined;
-      case REJECT:
+      case FAILED_CAS:
         return state === this.from ? undefined : state;
       case WRITE:
         return this.to;
       case CAS:
         return state === this.from ? this.to : undefined;
-      case ATTEMPT:
+      case UNKNOWN_CAS:
         return state === this.from ? this.to : state;
       default:
         return this.#step?.(state);
@@ -83,13 +83,13 @@ export function actionOf<S, I, O>(
     case 'read':
     case 'reject':
       if (!returned) return undefined;
-      return new Action(effect.kind === 'read' ? READ : REJECT, states.intern(effect.state));
+      return new Action(effect.kind === 'read' ? READ : FAILED_CAS, states.intern(effect.state));
     case 'write':
       return new Action(WRITE, undefined, states.intern(effect.state));
     case 'cas':
     case 'attempt': {
       // A compare-and-set that has not returned is always legal, but changes the state only if the comparison matches.
-      const kind = effect.kind === 'cas' && returned ? CAS : ATTEMPT;
+      const kind = effect.kind === 'cas' && returned ? CAS : UNKNOWN_CAS;
       return new Action(kind, states.intern(effect.from), states.intern(effect.to));
     }
     case 'update':

@@ -30,7 +30,7 @@ export class Configuration<S> {
    * The operations of unknown outcome that took effect, as a sorted list with one entry per operation. Each entry is
    * the operation's class: the group of operations with the same effect.
    */
-  readonly spent: readonly UnknownClass<S>[];
+  readonly usedUnknowns: readonly UnknownClass<S>[];
   readonly path: VisitedState<S>;
   /** True if lookahead (`Outlook`) shows that no remaining operation observes the state. */
   readonly isDead: boolean;
@@ -42,7 +42,7 @@ export class Configuration<S> {
     isDead = false,
   ) {
     this.slots = slots;
-    this.spent = spent;
+    this.usedUnknowns = spent;
     this.path = path;
     this.isDead = isDead;
   }
@@ -55,11 +55,13 @@ export class Configuration<S> {
     if ((this.slots[slot] ?? PENDING) === mark) return this;
     const slots = padWithPending(this.slots, slot + 1);
     slots[slot] = mark;
-    return new Configuration(slots, this.spent, this.path, this.isDead);
+    return new Configuration(slots, this.usedUnknowns, this.path, this.isDead);
   }
 
   withDeadFlag(isDead: boolean): Configuration<S> {
-    return isDead === this.isDead ? this : new Configuration(this.slots, this.spent, this.path, isDead);
+    return isDead === this.isDead
+      ? this
+      : new Configuration(this.slots, this.usedUnknowns, this.path, isDead);
   }
 
   /** Returns whether the configuration was in a state matching `test` at or after event `since`. */
@@ -79,7 +81,7 @@ export function padWithPending(slots: readonly number[], length: number): number
   return copy;
 }
 
-export function withSpentOperation<S>(
+export function withUsedUnknown<S>(
   spent: readonly UnknownClass<S>[],
   one: UnknownClass<S>,
 ): readonly UnknownClass<S>[] {

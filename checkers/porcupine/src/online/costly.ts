@@ -10,7 +10,7 @@ const MAX_COSTLY_OPERATIONS = 5;
 /** Returns the ids of the operations of unknown outcome that enlarge the search most, in descending order. */
 export function costliestOperationIds<S>(configurations: readonly Configuration<S>[]): readonly number[] {
   const counts = new Map<UnknownClass<S>, number>();
-  for (const { spent } of configurations)
+  for (const { usedUnknowns: spent } of configurations)
     for (const one of new Set(spent)) counts.set(one, (counts.get(one) ?? 0) + 1);
   return [...counts]
     .filter(([, count]) => count < configurations.length)

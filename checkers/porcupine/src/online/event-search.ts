@@ -5,9 +5,9 @@
  */
 import { CAS } from '../kinds.ts';
 import type { Action } from './action.ts';
-import { Configuration, LINEARIZED, MAYBE_LINEARIZED, PENDING, withSpentOperation } from './configuration.ts';
+import { Configuration, LINEARIZED, MAYBE_LINEARIZED, PENDING, withUsedUnknown } from './configuration.ts';
 import { costliestOperationIds } from './costly.ts';
-import { COMPARED_PER_STEP, type Expansion } from './expansion.ts';
+import { LOG2_COMPARISONS_PER_STEP, type Expansion } from './expansion.ts';
 import { Frontier } from './frontier.ts';
 import type { OnlineOperation } from './operation.ts';
 import type { Lookahead } from './lookahead.ts';
@@ -116,7 +116,7 @@ export class EventSearch<S, I> {
     const after = new Frontier({ open, lookahead: outlook, at, since: at + 1 }, this.#unknownOperations);
     const take = (configuration: Configuration<S>): boolean => {
       const { state, slots } = configuration;
-      if (exact) this.#remainingSteps -= after.size >> COMPARED_PER_STEP;
+      if (exact) this.#remainingSteps -= after.size >> LOG2_COMPARISONS_PER_STEP;
       after.add(
         outlook ? configuration.withDeadFlag(outlook.isDead(state, slots, at, at + 1)) : configuration,
       );
@@ -152,7 +152,9 @@ export class EventSearch<S, I> {
       const rest = configuration.withSlot(slot, PENDING);
       const isSpent = configuration.slots[slot] === LINEARIZED;
       after.add(
-        isSpent ? new Configuration(rest.slots, withSpentOperation(rest.spent, unknown!), rest.path) : rest,
+        isSpent
+          ? new Configuration(rest.slots, withUsedUnknown(rest.usedUnknowns, unknown!), rest.path)
+          : rest,
       );
     }
     return after.configurations;
@@ -167,7 +169,7 @@ export class EventSearch<S, I> {
     if (!action || (asked && isSameAction(asked, action))) return from;
     const resolved: Configuration<S>[] = [];
     for (const configuration of from) {
-      const mark = resolvedMark(configuration, slot, call, asked, action);
+      const mark = slotStatusAfterResult(configuration, slot, call, asked, action);
       if (mark !== undefined) resolved.push(configuration.withSlot(slot, mark));
     }
     return resolved;
@@ -186,7 +188,7 @@ function isSameAction<S>(a: Action<S>, b: Action<S>): boolean {
   return a.kind === b.kind && a.from === b.from && a.to === b.to && (a.isTotal || a.isPure);
 }
 
-function resolvedMark<S>(
+function slotStatusAfterResult<S>(
   configuration: Configuration<S>,
   slot: number,
   call: number,

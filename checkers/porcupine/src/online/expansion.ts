@@ -14,7 +14,7 @@
  * - Every operation is tried if the returning operation depends on the state in another way, as a failed cas or an
  *   append does, or if the model declares no effect for some operation.
  */
-import { ATTEMPT, CAS, OPAQUE, PURE, READ, REJECT, UPDATE, WRITE } from '../kinds.ts';
+import { UNKNOWN_CAS, CAS, OPAQUE, PURE, READ, FAILED_CAS, UPDATE, WRITE } from '../kinds.ts';
 import type { Model } from '../model.ts';
 import type { Action } from './action.ts';
 import {
@@ -24,7 +24,7 @@ import {
   MAYBE_LINEARIZED,
   padWithPending,
   PENDING,
-  withSpentOperation,
+  withUsedUnknown,
 } from './configuration.ts';
 import { coversConfiguration, type ComparisonContext, type OpenOperations } from './frontier.ts';
 import type { OnlineOperation } from './operation.ts';
@@ -35,7 +35,7 @@ import type { UnknownClass, UnknownOperations } from './unknown.ts';
 export type ConfigurationVisitor<S> = (configuration: Configuration<S>) => boolean;
 
 /** For the search's work limit, 2 ** COMPARED_PER_STEP comparisons between configurations count as one step. */
-export const COMPARED_PER_STEP = 4;
+export const LOG2_COMPARISONS_PER_STEP = 4;
 
 export class Expansion<S, I> {
   readonly #model: Pick<Model<S>, 'lineage'>;
@@ -53,7 +53,7 @@ export class Expansion<S, I> {
    * is set, the search tries all other states too.
    */
   #targetStates = new Set<State<S>>();
-  #originBuckets: ReadonlySet<unknown> | undefined;
+  #predecessorStateBuckets: ReadonlySet<unknown> | undefined;
   #isAnyStateUseful = false;
   #isAnyLiveStateUseful = false;
 
@@ -118,7 +118,7 @@ export class Expansion<S, I> {
       this.#enteredConfigurations.some((other) => coversConfiguration(this.#comparisonContext, other, from))
     )
       return false;
-    this.#remainingSteps -= 1 + (this.#enteredConfigurations.length >> COMPARED_PER_STEP);
+    this.#remainingSteps -= 1 + (this.#enteredConfigurations.length >> LOG2_COMPARISONS_PER_STEP);
     if (this.#remainingSteps < 0) return true;
     this.#enteredConfigurations.push(from);
     // The candidates are linearized before the returning operation, so that operation can no longer count as already
@@ -150,7 +150,7 @@ export class Expansion<S, I> {
   *#unknownCandidates(): Iterable<UnknownClass<S>> {
     const unknown = this.#unknownOperations;
     if (this.#isAnyStateUseful) yield* unknown.all();
-    else if (this.#isAnyLiveStateUseful || this.#originBuckets) {
+    else if (this.#isAnyLiveStateUseful || this.#predecessorStateBuckets) {
       yield* unknown.writers();
       yield* unknown.attempts();
       const shown = new Set<UnknownClass<S>>();
@@ -171,23 +171,25 @@ export class Expansion<S, I> {
   #tryUnknown(from: Configuration<S>, one: UnknownClass<S>, found: Configuration<S>[]): void {
     const next = one.action.result(from.state);
     if (!next || !this.#isUsefulStep(from, one.action, next, -1)) return;
-    if (countOf(from.spent, one) >= one.calledCount) return;
+    if (countOf(from.usedUnknowns, one) >= one.calledCount) return;
     found.push(this.#linearize(from, one.action, next, -1, one));
   }
 
   #isUsefulStep(from: Configuration<S>, { kind }: Action<S>, next: State<S>, slot: number): boolean {
     // An operation that leaves the state unchanged can already count as linearized. Applying it helps only if it is a
     // write, because other pending operations can then be placed just before the write and be overwritten.
-    if (next === from.state && (kind !== WRITE || !this.#wouldHide(from, slot))) return false;
+    if (next === from.state && (kind !== WRITE || !this.#wouldOverwritePending(from, slot))) return false;
     if (this.#isAnyStateUseful || kind === CAS || this.#targetStates.has(next)) return true;
     if (this.#isAnyLiveStateUseful && !this.#isDead(next, from.slots)) return true;
-    return this.#originBuckets?.has(this.#states.bucketOf(next.value)) === true;
+    return this.#predecessorStateBuckets?.has(this.#states.bucketOf(next.value)) === true;
   }
 
-  #wouldHide({ slots }: Configuration<S>, slot: number): boolean {
+  #wouldOverwritePending({ slots }: Configuration<S>, slot: number): boolean {
     return this.#openOperations.some((operation, other) => {
       if (!operation?.action || other === slot || operation === this.#deadline) return false;
-      return (slots[other] ?? PENDING) === PENDING && this.#canHideBeforeWrite(operation, operation.action);
+      return (
+        (slots[other] ?? PENDING) === PENDING && this.#canLinearizeBeforeWrite(operation, operation.action)
+      );
     });
   }
 
@@ -208,13 +210,13 @@ export class Expansion<S, I> {
       if (!waiting) continue;
       if (waiting.isPure) {
         if (waiting.result(state)) slots[other] = LINEARIZED;
-      } else if (hides && operation !== this.#deadline && this.#canHideBeforeWrite(operation, waiting)) {
+      } else if (hides && operation !== this.#deadline && this.#canLinearizeBeforeWrite(operation, waiting)) {
         slots[other] = MAYBE_LINEARIZED;
       } else if (waiting.result(state) === state) slots[other] = MAYBE_LINEARIZED;
     }
     const { at } = this.#comparisonContext;
     const path = state === from.state ? from.path : { state, at, previous: from.path };
-    const spent = unknown ? withSpentOperation(from.spent, unknown) : from.spent;
+    const spent = unknown ? withUsedUnknown(from.usedUnknowns, unknown) : from.usedUnknowns;
     return new Configuration(slots, spent, path, this.#isDead(state, slots));
   }
 
@@ -228,8 +230,8 @@ export class Expansion<S, I> {
    * operation must be legal in every state. A compare-and-set that is still running does not qualify, because its
    * result may reveal the state that it found.
    */
-  #canHideBeforeWrite({ status }: OnlineOperation<S, I>, action: Action<S>): boolean {
-    return action.isTotal && (action.kind !== ATTEMPT || status !== 'open');
+  #canLinearizeBeforeWrite({ status }: OnlineOperation<S, I>, action: Action<S>): boolean {
+    return action.isTotal && (action.kind !== UNKNOWN_CAS || status !== 'open');
   }
 
   #findTargetStates({ slots, state }: Configuration<S>): void {
@@ -250,7 +252,7 @@ export class Expansion<S, I> {
           // and comes back may linearize more operations.
           wanted.add(action.from!);
           break;
-        case REJECT:
+        case FAILED_CAS:
           // A failed compare-and-set is legal in every state but the one it expected, so any state change may help. No
           // extra change is needed if the returning operation itself changes the state.
           if (isDeadline || this.#deadline.action!.result(state) === state) this.#isAnyStateUseful = true;
@@ -263,12 +265,12 @@ export class Expansion<S, I> {
           updates = true;
           if (isDeadline) this.#addUpdateTargets(state, action);
           break;
-        case ATTEMPT:
+        case UNKNOWN_CAS:
           if (isDeadline) this.#isAnyStateUseful = true;
           break;
       }
     }
-    this.#originBuckets = undefined;
+    this.#predecessorStateBuckets = undefined;
     if (this.#isAnyStateUseful || (wanted.size === 0 && !this.#isAnyLiveStateUseful)) return;
     for (const { action } of this.#unknownOperations.otherGroups())
       if (action.kind === OPAQUE) this.#isAnyStateUseful = true;
@@ -301,14 +303,14 @@ export class Expansion<S, I> {
       for (const { action } of this.#unknownOperations.attemptsTo(state)) wanted.add(action.from!);
       for (const operation of this.#openOperations) {
         const action = operation?.action;
-        if (action?.kind === ATTEMPT && action.to === state) wanted.add(action.from!);
+        if (action?.kind === UNKNOWN_CAS && action.to === state) wanted.add(action.from!);
       }
     }
   }
 
   /**
    * Extends the set of states that the search tries to reach, for histories with operations such as append. Records in
-   * `#originBuckets` the earlier states from which appends can lead to a state in `#targetStates`. If a
+   * `#predecessorStateBuckets` the earlier states from which appends can lead to a state in `#targetStates`. If a
    * compare-and-set of unknown outcome would write such an earlier state, the state that it expects is added to
    * `#targetStates`.
    */
@@ -317,13 +319,13 @@ export class Expansion<S, I> {
     const origins = new Set<unknown>();
     const attempts = [...this.#unknownOperations.attempts()].map(({ action }) => action);
     for (const operation of this.#openOperations)
-      if (operation?.action?.kind === ATTEMPT) attempts.push(operation.action);
+      if (operation?.action?.kind === UNKNOWN_CAS) attempts.push(operation.action);
     // Set iteration also visits the entries that are added during the loop.
     for (const state of wanted) {
       for (const origin of lineage(state.value)) origins.add(this.#states.bucketOf(origin));
       for (const { from, to } of attempts)
         if (origins.has(this.#states.bucketOf(to!.value))) wanted.add(from!);
     }
-    this.#originBuckets = origins;
+    this.#predecessorStateBuckets = origins;
   }
 }

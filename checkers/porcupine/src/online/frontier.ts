@@ -7,7 +7,7 @@
  * read-only operation. The states may differ if B used an extra write of unknown outcome that stores B's state, because
  * A can use that write later. See `Lookahead` for further rules.
  */
-import { ATTEMPT, UPDATE } from '../kinds.ts';
+import { UNKNOWN_CAS, UPDATE } from '../kinds.ts';
 import { LINEARIZED, MAYBE_LINEARIZED, PENDING, isSubMultiset, type Configuration } from './configuration.ts';
 import type { OnlineOperation } from './operation.ts';
 import type { Lookahead } from './lookahead.ts';
@@ -52,11 +52,11 @@ export class Frontier<S, I> {
 
   #subsumes(a: Configuration<S>, b: Configuration<S>): boolean {
     if (coversConfiguration(this.#comparisonContext, a, b)) return true;
-    if (a.state === b.state || b.spent.length === 0) return false;
+    if (a.state === b.state || b.usedUnknowns.length === 0) return false;
     const writer = this.#unknownOperations.writerOf(b.state);
     return (
       writer !== undefined &&
-      isSubMultiset(a.spent, b.spent, writer) &&
+      isSubMultiset(a.usedUnknowns, b.usedUnknowns, writer) &&
       coversSlots(this.#comparisonContext, a, b, ALLOW_NO_EXTRA)
     );
   }
@@ -69,7 +69,7 @@ export class Frontier<S, I> {
  */
 const ALLOW_NO_EXTRA = 0;
 const ALLOW_EXTRA_UNOBSERVED = 1;
-const ALLOW_EXTRA_TOTAL = 2;
+const ALLOW_EXTRA_ALWAYS_LEGAL = 2;
 
 /**
  * Returns whether configuration `a` covers `b`: every continuation that is possible from `b` is also possible from `a`.
@@ -79,10 +79,10 @@ export function coversConfiguration<S, I>(
   a: Configuration<S>,
   b: Configuration<S>,
 ): boolean {
-  if (!isSubMultiset(a.spent, b.spent)) return false;
+  if (!isSubMultiset(a.usedUnknowns, b.usedUnknowns)) return false;
   if (!b.isDead) return a.state === b.state && coversSlots(moment, a, b, ALLOW_NO_EXTRA);
   const free = moment.lookahead?.subsumesDeadState(a.state, moment.at)
-    ? ALLOW_EXTRA_TOTAL
+    ? ALLOW_EXTRA_ALWAYS_LEGAL
     : ALLOW_EXTRA_UNOBSERVED;
   if (free === ALLOW_EXTRA_UNOBSERVED && !a.isDead) return false;
   return coversSlots(moment, a, b, free);
@@ -102,7 +102,9 @@ function coversSlots<S, I>(
     if (!action) return false;
     if (mark === LINEARIZED) {
       if (action.isPure || lookahead?.doneSubsumesPending(operation, a.slots, at, since)) continue;
-    } else if (free === ALLOW_EXTRA_TOTAL ? action.isTotal : free > 0 && keepsStateUnobserved(action.kind))
+    } else if (
+      free === ALLOW_EXTRA_ALWAYS_LEGAL ? action.isTotal : free > 0 && keepsStateUnobserved(action.kind)
+    )
       continue;
     return false;
   }
@@ -110,5 +112,5 @@ function coversSlots<S, I>(
 }
 
 function keepsStateUnobserved(kind: number): boolean {
-  return kind === UPDATE || kind === ATTEMPT;
+  return kind === UPDATE || kind === UNKNOWN_CAS;
 }

@@ -37,9 +37,9 @@ import { StatePool, type State } from './state-pool.ts';
 import { UnknownOperations, type UnknownClass } from './unknown.ts';
 
 const DEFAULT_MEMORY = 2 ** 26;
-const DEFAULT_CONFIGURATIONS = 2000;
-const NARROW_SEARCH: SearchLimits = { width: 16, steps: 64, exact: false };
-const DEFAULT_CHUNK = 64;
+const DEFAULT_MAX_CONFIGURATIONS = 2000;
+const BEAM_SEARCH_LIMITS: SearchLimits = { width: 16, steps: 64, exact: false };
+const DEFAULT_CHUNK_SIZE = 64;
 /**
  * How many chunks of events may accumulate while the checker waits for a read. A read limits the possible states, which
  * makes a checkpoint cheap to compute.
@@ -48,7 +48,7 @@ const MAX_WAITING_CHUNKS = 8;
 /** Work budget of the exhaustive search: the steps added per event, and the most steps that can accumulate. */
 const STEPS_PER_EVENT = 200;
 const MAX_ACCUMULATED_STEPS = 200_000;
-const SWEEP_AT_LEAST = 256;
+const MIN_SWEEP_THRESHOLD = 256;
 const BYTES_PER_EVENT = 200;
 const BYTES_PER_STATE = 150;
 const BYTES_PER_CONFIGURATION = 250;
@@ -73,7 +73,7 @@ export class KeyChecker<S, I, O> {
   #explainedCount = 0;
   /** Number of stored events at which the checker next tries to advance its checkpoint (`#baseConfigurations`). */
   #checkpointThreshold: number;
-  #sweepThreshold = SWEEP_AT_LEAST;
+  #sweepThreshold = MIN_SWEEP_THRESHOLD;
   #finalVerdict: FinalVerdict | undefined;
   #lateResultReason: OnlineUnknownReason | undefined;
 
@@ -82,8 +82,8 @@ export class KeyChecker<S, I, O> {
     this.#model = model;
     this.#keys = keys;
     this.#memory = options.memory ?? DEFAULT_MEMORY;
-    this.#checkpointThreshold = this.#chunkSize = options.chunk ?? DEFAULT_CHUNK;
-    const width = options.maxConfigurations ?? DEFAULT_CONFIGURATIONS;
+    this.#checkpointThreshold = this.#chunkSize = options.chunk ?? DEFAULT_CHUNK_SIZE;
+    const width = options.maxConfigurations ?? DEFAULT_MAX_CONFIGURATIONS;
     this.#exactLimits = { width, steps: width, exact: true };
     this.#states = new StatePool(model);
     const expansion = new Expansion(model, this.#states, this.#recentEvents.open, this.#unknownOperations);
@@ -94,7 +94,7 @@ export class KeyChecker<S, I, O> {
   }
 
   /** True once the verdict of this key is final. */
-  get isOver(): boolean {
+  get hasFinalVerdict(): boolean {
     return this.#finalVerdict !== undefined;
   }
 
@@ -150,7 +150,7 @@ export class KeyChecker<S, I, O> {
   }
 
   /** Marks an operation's outcome as permanently unknown. */
-  giveUp(operation: OnlineOperation<S, I>): void {
+  markOutcomeUnknown(operation: OnlineOperation<S, I>): void {
     if (this.#finalVerdict || operation.status === 'unknown') return;
     this.#freeSlots.push(operation.slot);
     operation.status = 'unknown';
@@ -178,7 +178,7 @@ export class KeyChecker<S, I, O> {
     const { operation } = event;
     this.#recentEvents.push(event);
     this.#eventSearch.addSteps(STEPS_PER_EVENT, MAX_ACCUMULATED_STEPS);
-    this.#frontier = this.#eventSearch.step(this.#frontier, NARROW_SEARCH);
+    this.#frontier = this.#eventSearch.step(this.#frontier, BEAM_SEARCH_LIMITS);
     if (this.#frontier.length === 0) this.#repeatSearch(operation);
     if (event.kind !== 'call') operation.configurationsBeforeCall = [];
     if (!this.#finalVerdict && this.#recentEvents.length >= this.#checkpointThreshold)
@@ -196,7 +196,7 @@ export class KeyChecker<S, I, O> {
       for (const open of recent.open) if (open) from = this.#eventSearch.resolve(from, open);
       for (let slot = 0; slot < this.#slots; slot++)
         if (!recent.open[slot]) from = this.#eventSearch.withoutFailed(from, slot);
-      this.#frontier = this.#eventSearch.run(from, recent.end, NARROW_SEARCH);
+      this.#frontier = this.#eventSearch.run(from, recent.end, BEAM_SEARCH_LIMITS);
       recent.seekToEnd();
       if (this.#frontier.length > 0) return;
     }
@@ -210,11 +210,11 @@ export class KeyChecker<S, I, O> {
         outlook,
       );
       if (this.#frontier.length === 0) this.#finishWith({ verdict: 'invalid', blocked: operation.id });
-      else if (this.#frontier.length > NARROW_SEARCH.width)
-        this.#frontier = this.#frontier.slice(0, NARROW_SEARCH.width);
+      else if (this.#frontier.length > BEAM_SEARCH_LIMITS.width)
+        this.#frontier = this.#frontier.slice(0, BEAM_SEARCH_LIMITS.width);
     } catch (error) {
       if (!(error instanceof TooManyConfigurations)) throw error;
-      this.#endUnknown('configurations', error.costly);
+      this.#finishWithUnknownVerdict('configurations', error.costly);
     }
     recent.seekToEnd();
   }
@@ -249,7 +249,7 @@ export class KeyChecker<S, I, O> {
       );
     } catch (error) {
       if (!(error instanceof TooManyConfigurations)) throw error;
-      this.#endUnknown('configurations', error.costly);
+      this.#finishWithUnknownVerdict('configurations', error.costly);
     }
     recent.seekToEnd();
     if (this.#finalVerdict) return;
@@ -277,10 +277,10 @@ export class KeyChecker<S, I, O> {
   #discardSettledUnknowns(): void {
     const [first, ...others] = this.#baseConfigurations;
     const settled = new Map<UnknownClass<S>, number>();
-    for (const one of new Set(first!.spent)) {
+    for (const one of new Set(first!.usedUnknowns)) {
       const least = others.reduce(
-        (count, { spent }) => Math.min(count, countOf(spent, one)),
-        countOf(first!.spent, one),
+        (count, { usedUnknowns: spent }) => Math.min(count, countOf(spent, one)),
+        countOf(first!.usedUnknowns, one),
       );
       if (least > 0) settled.set(one, least);
     }
@@ -307,7 +307,7 @@ export class KeyChecker<S, I, O> {
 
   #sweepStates(): void {
     this.#states.sweep(this.#statesInUse());
-    this.#sweepThreshold = Math.max(SWEEP_AT_LEAST, this.#states.size * 2);
+    this.#sweepThreshold = Math.max(MIN_SWEEP_THRESHOLD, this.#states.size * 2);
   }
 
   *#statesInUse(): IterableIterator<State<S>> {
@@ -334,12 +334,12 @@ export class KeyChecker<S, I, O> {
     const half = this.#recentEvents.start + this.#recentEvents.length / 2;
     const oldest = this.#recentEvents.open.filter((open) => open !== undefined && open.call < half);
     if (events * BYTES_PER_EVENT < this.#memory / 2 || oldest.length === 0) {
-      this.#endUnknown('memory', costliestOperationIds(this.#baseConfigurations));
+      this.#finishWithUnknownVerdict('memory', costliestOperationIds(this.#baseConfigurations));
       return;
     }
     // Treat the oldest pending operations as having an unknown outcome, so that old events can be discarded.
     this.#checkpointThreshold = Infinity;
-    for (const open of oldest) if (open) this.giveUp(open);
+    for (const open of oldest) if (open) this.markOutcomeUnknown(open);
     this.#checkpointThreshold = this.#recentEvents.length;
   }
 
@@ -352,7 +352,7 @@ export class KeyChecker<S, I, O> {
     };
   }
 
-  #endUnknown(kind: 'configurations' | 'memory', blame: readonly number[]): void {
+  #finishWithUnknownVerdict(kind: 'configurations' | 'memory', blame: readonly number[]): void {
     const most =
       kind === 'memory'
         ? `needs more than ${Math.round(this.#memory / 2 ** 20)} MiB`
@@ -382,7 +382,7 @@ function truncatePath<S>(path: VisitedState<S>, before: number): void {
  * some operation in `settled` did not take effect there.
  */
 function withoutSettled<S>(
-  { slots, spent, path }: Configuration<S>,
+  { slots, usedUnknowns: spent, path }: Configuration<S>,
   settled: ReadonlyMap<UnknownClass<S>, number>,
 ): Configuration<S> | undefined {
   const left = new Map(settled);

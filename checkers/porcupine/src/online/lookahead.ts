@@ -15,7 +15,7 @@
  * called before the read's return has then ended. A state that none of those operations observes must be overwritten
  * before the read takes effect, because the read saw a different state.
  */
-import { ATTEMPT, CAS, OPAQUE, PURE, READ, REJECT, UPDATE, WRITE } from '../kinds.ts';
+import { UNKNOWN_CAS, CAS, OPAQUE, PURE, READ, FAILED_CAS, UPDATE, WRITE } from '../kinds.ts';
 import type { Model } from '../model.ts';
 import type { Action } from './action.ts';
 import { LINEARIZED } from './configuration.ts';
@@ -92,10 +92,10 @@ export class Lookahead<S, I> {
     const observers = new Map<State<S>, StateObserver[]>();
     const rejected = new Map<State<S>, number>();
     const note = ({ kind, from }: Action<S>, observer: StateObserver): void => {
-      if (kind !== READ && kind !== CAS && kind !== ATTEMPT && kind !== REJECT) return;
+      if (kind !== READ && kind !== CAS && kind !== UNKNOWN_CAS && kind !== FAILED_CAS) return;
       const seen = grows ? origins(from!, observer) : [from!];
       for (const state of seen) addToList(observers, state, observer);
-      if (kind !== REJECT) return;
+      if (kind !== FAILED_CAS) return;
       for (const state of grows ? grown(from!) : [from!])
         rejected.set(state, Math.max(rejected.get(state) ?? -1, observer.end));
     };

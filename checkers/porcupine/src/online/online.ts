@@ -66,9 +66,9 @@ export function online<S, I, O>(model: Model<S, I, O>, options: OnlineOptions = 
     if (!open) throw new MalformedHistory(id, `operation ${id} completes but is not pending`);
     pending.delete(id);
     const { checker, operation } = open;
-    if (checker.isOver) return undefined;
+    if (checker.hasFinalVerdict) return undefined;
     if (kind === 'return') checker.return(operation, event.output);
-    else if (kind === 'unknown') checker.giveUp(operation);
+    else if (kind === 'unknown') checker.markOutcomeUnknown(operation);
     else checker.fail(operation);
     const { key, blocked } = checker.verdict();
     return blocked === undefined ? undefined : { key, operation: blocked };

@@ -3,7 +3,7 @@
  * interchangeable, so they are only counted: the number called and, per configuration, the number that took effect.
  * Operations that took effect in every configuration are discarded.
  */
-import { ATTEMPT, WRITE } from '../kinds.ts';
+import { UNKNOWN_CAS, WRITE } from '../kinds.ts';
 import type { Action } from './action.ts';
 import type { State } from './state-pool.ts';
 
@@ -40,7 +40,7 @@ export class UnknownOperations<S> {
         this.#writers.set(action.to!, made);
         return made;
       }
-      case ATTEMPT: {
+      case UNKNOWN_CAS: {
         const alike = this.#attempts.get(action.to!) ?? [];
         const known = alike.find((other) => other.action.from === action.from);
         if (known) return known;
@@ -102,7 +102,7 @@ export class UnknownOperations<S> {
   forget(spent: UnknownClass<S>): void {
     const { action, key } = spent;
     if (action.kind === WRITE) this.#writers.delete(action.to!);
-    else if (action.kind === ATTEMPT) {
+    else if (action.kind === UNKNOWN_CAS) {
       const others = this.attemptsTo(action.to!).filter((other) => other !== spent);
       if (others.length > 0) this.#attempts.set(action.to!, others);
       else this.#attempts.delete(action.to!);

@@ -12,7 +12,7 @@
  */
 import type { Budget } from '../budget.ts';
 import type { History } from './history.ts';
-import { ATTEMPT, CAS, NONE, READ, UPDATE, WRITE } from '../kinds.ts';
+import { UNKNOWN_CAS, CAS, NONE, READ, UPDATE, WRITE } from '../kinds.ts';
 import { NO_PRODUCER } from './texts.ts';
 import { INITIAL_VERSION, type Versions } from './versions.ts';
 
@@ -110,7 +110,7 @@ export function collectEvidence(
   live += writes;
   for (let i = 0; areOthers && i < count; i++) {
     if (end[i]! > until || versionOf[i] !== NONE) continue;
-    if (kindOf[i] === ATTEMPT) undecidedReason ??= UNKNOWN_CAS_REASON;
+    if (kindOf[i] === UNKNOWN_CAS) undecidedReason ??= UNKNOWN_CAS_REASON;
     else if (kindOf[i] === UPDATE) {
       versionOf[i] = versionByOperation[i]!;
       shownBy[versionByOperation[i]!] = i;

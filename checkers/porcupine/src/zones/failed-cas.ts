@@ -6,7 +6,7 @@ import type { Model } from '../model.ts';
 import type { Blocks } from './blocks.ts';
 import type { Evidence, Violation } from './evidence.ts';
 import type { History } from './history.ts';
-import { ATTEMPT, CAS, NONE, UPDATE, WRITE } from '../kinds.ts';
+import { UNKNOWN_CAS, CAS, NONE, UPDATE, WRITE } from '../kinds.ts';
 import type { Order } from './order.ts';
 import { INITIAL_VERSION, type Versions } from './versions.ts';
 
@@ -26,7 +26,7 @@ export interface PartitionFacts<S, I, O> {
  * Returns a violation if the expected state is proved both by an operation that returned before the cas was called and
  * by an operation that was called after the cas returned.
  */
-export function provenBeforeAndAfter<S, I, O>(
+export function violationFromSurroundingProofs<S, I, O>(
   known: PartitionFacts<S, I, O>,
   reject: number,
 ): Violation | undefined {
@@ -47,7 +47,7 @@ export function provenBeforeAndAfter<S, I, O>(
  * Returns a violation if an operation that returned before the cas was called proves the expected state, and every
  * other change called before the cas returned must precede that state.
  */
-export function provenWithoutLaterWrite<S, I, O>(
+export function violationFromUnchangedState<S, I, O>(
   known: PartitionFacts<S, I, O>,
   reject: number,
 ): Violation | undefined {
@@ -60,7 +60,7 @@ export function provenWithoutLaterWrite<S, I, O>(
     if (call[i]! > now || end[i]! <= until || evidence.versionOf[i] !== NONE) continue;
     const kind = kindOf[i];
     if (kind === WRITE || kind === UPDATE) return undefined;
-    if ((kind === ATTEMPT || kind === CAS) && from[i] === from[reject]) return undefined;
+    if ((kind === UNKNOWN_CAS || kind === CAS) && from[i] === from[reject]) return undefined;
   }
   let root = version;
   while (root !== INITIAL_VERSION && evidence.parent[root] !== NONE) root = evidence.parent[root]!;

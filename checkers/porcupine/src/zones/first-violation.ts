@@ -5,7 +5,7 @@
 import type { Violation } from './evidence.ts';
 import type { Model } from '../model.ts';
 import type { History, Undecided } from './history.ts';
-import { CAS, NOOP, READ, REJECT, UPDATE, WRITE } from '../kinds.ts';
+import { CAS, NOOP, READ, FAILED_CAS, UPDATE, WRITE } from '../kinds.ts';
 
 /** The result for a prefix. A valid prefix gives the positions of its operations in linearization order. */
 export type PrefixResult = Int32Array | Violation | Undecided;
@@ -146,7 +146,7 @@ function countUpTo(ascending: Float64Array, limit: number): number {
  */
 function lastReturn({ kindOf, return: end }: ReturnTimes, { suspects }: Violation): number | undefined {
   const known = suspects.filter((i) => i >= 0 && end[i] !== Infinity);
-  const looked = known.filter((i) => kindOf[i] === READ || kindOf[i] === REJECT || kindOf[i] === NOOP);
+  const looked = known.filter((i) => kindOf[i] === READ || kindOf[i] === FAILED_CAS || kindOf[i] === NOOP);
   const times = (looked.length > 0 ? looked : known).map((i) => end[i]!);
   return times.length > 0 ? Math.max(...times) : undefined;
 }

@@ -3,7 +3,7 @@
  * identified by position, in an order consistent with real time: no operation precedes an operation that returned
  * before its call.
  */
-import { FAILED, CONTRADICTORY, NONE, OTHER } from '../kinds.ts';
+import { MODEL_ERROR, CONTRADICTORY, NONE, OTHER } from '../kinds.ts';
 import type { PartitionOperations, Model, Operation } from '../model.ts';
 import { ROW_BYTES, rowsOf, type Columns, type Rows } from '../rows.ts';
 import { Scratch } from '../scratch.ts';
@@ -56,7 +56,7 @@ export function historyFromRows<S, I, O>(
       break;
     case OTHER:
       return undecided('there are updates other than appends');
-    case FAILED:
+    case MODEL_ERROR:
       // Repeat the model calls, so that the error propagates.
       model.init();
       if (culprit) model.effect?.(culprit.input, culprit.output);

@@ -17,10 +17,14 @@
 import type { Budget } from '../budget.ts';
 import { sortByTime } from '../by-time.ts';
 import { rowLinearizationOf } from './linearization.ts';
-import { provenBeforeAndAfter, provenWithoutLaterWrite, type PartitionFacts } from './failed-cas.ts';
+import {
+  violationFromSurroundingProofs,
+  violationFromUnchangedState,
+  type PartitionFacts,
+} from './failed-cas.ts';
 import type { PrefixResult } from './first-violation.ts';
 import { undecided } from './history.ts';
-import { ATTEMPT, NONE, NOOP, REJECT, UPDATE, WRITE } from '../kinds.ts';
+import { UNKNOWN_CAS, NONE, NOOP, FAILED_CAS, UPDATE, WRITE } from '../kinds.ts';
 import { Slots } from './slots.ts';
 import { INITIAL_VERSION } from './versions.ts';
 
@@ -35,15 +39,15 @@ export function placeOperations<S, I, O>(known: PartitionFacts<S, I, O>, budget:
   let looking = 0;
   for (let i = 0; i < count; i++) {
     const kind = kindOf[i]!;
-    if ((kind !== REJECT && kind !== NOOP) || end[i]! > until) continue;
-    const wrong = kind === REJECT ? provenBeforeAndAfter(known, i) : undefined;
+    if ((kind !== FAILED_CAS && kind !== NOOP) || end[i]! > until) continue;
+    const wrong = kind === FAILED_CAS ? violationFromSurroundingProofs(known, i) : undefined;
     if (wrong) return wrong;
     lookers[looking++] = i;
   }
   const sweep = new PlacementSweep(known, budget);
   if (sweep.run(lookers.subarray(0, looking))) return rowLinearizationOf(known, sweep.slots);
   const wrong =
-    sweep.firstUnplacedCas === NONE ? undefined : provenWithoutLaterWrite(known, sweep.firstUnplacedCas);
+    sweep.firstUnplacedCas === NONE ? undefined : violationFromUnchangedState(known, sweep.firstUnplacedCas);
   return wrong ?? undecided('a failed cas has no valid position in this order');
 }
 
@@ -75,8 +79,8 @@ class PlacementSweep<S, I, O> {
    * Pending operations whose effect nothing observed, latest call first. The first field holds writes and appends; the
    * second holds compare-and-sets, grouped by the state that they expect.
    */
-  readonly #unseenWrites: number[] = [];
-  readonly #unseenAttempts = new Map<number, number[]>();
+  readonly #unobservedWrites: number[] = [];
+  readonly #unobservedCasByState = new Map<number, number[]>();
 
   constructor(known: PartitionFacts<S, I, O>, budget: Budget) {
     this.#facts = known;
@@ -92,7 +96,7 @@ class PlacementSweep<S, I, O> {
   /** Returns whether a position in the linearization was found for all `lookers` (no-ops and failed cas operations). */
   run(lookers: Int32Array): boolean {
     const { call, return: end } = this.#facts.history;
-    if (lookers.length > 0) this.#findUnseen();
+    if (lookers.length > 0) this.#collectUnobservedOperations();
     sortByTime(lookers, call);
     const returning = lookers.slice();
     sortByTime(returning, end);
@@ -113,24 +117,24 @@ class PlacementSweep<S, I, O> {
     return this.#advanceTo(Infinity, true);
   }
 
-  #findUnseen(): void {
+  #collectUnobservedOperations(): void {
     const { history, evidence, until } = this.#facts;
     const { count, kindOf, call, return: end } = history;
     const { versionOf } = evidence;
     for (let i = 0; i < count; i++) {
       if (end[i]! <= until || call[i]! > until || versionOf[i] !== NONE) continue;
       const kind = kindOf[i];
-      if (kind === WRITE || kind === UPDATE) this.#unseenWrites.push(i);
-      else if (kind === ATTEMPT) {
+      if (kind === WRITE || kind === UPDATE) this.#unobservedWrites.push(i);
+      else if (kind === UNKNOWN_CAS) {
         const from = history.from[i]!;
-        const others = this.#unseenAttempts.get(from);
+        const others = this.#unobservedCasByState.get(from);
         if (others) others.push(i);
-        else this.#unseenAttempts.set(from, [i]);
+        else this.#unobservedCasByState.set(from, [i]);
       }
     }
     const latestFirst = (a: number, b: number): number => call[b]! - call[a]!;
-    this.#unseenWrites.sort(latestFirst);
-    for (const attempts of this.#unseenAttempts.values()) attempts.sort(latestFirst);
+    this.#unobservedWrites.sort(latestFirst);
+    for (const attempts of this.#unobservedCasByState.values()) attempts.sort(latestFirst);
   }
 
   /**
@@ -163,7 +167,7 @@ class PlacementSweep<S, I, O> {
 
   #placeObserver(looker: number): void {
     const { kindOf, from } = this.#facts.history;
-    if (kindOf[looker] === NOOP || from[looker] !== this.#state) this.slots.placeInLatest(looker);
+    if (kindOf[looker] === NOOP || from[looker] !== this.#state) this.slots.placeInLatestState(looker);
     else this.#pendingFailedCas.push(looker);
   }
 
@@ -180,20 +184,20 @@ class PlacementSweep<S, I, O> {
       this.#enterVersion(next);
     } else if (this.#earliestEnd() > now) return false;
     else {
-      const unseen = this.#unseenAttempt(now);
-      if (unseen !== undefined) this.#enterUnseen(unseen);
-      else if (!this.#beginEarly(now) && !this.#putLast(now)) return false;
+      const unseen = this.#findUnobservedCas(now);
+      if (unseen !== undefined) this.#applyUnobservedOperation(unseen);
+      else if (!this.#tryBeginBlockEarly(now) && !this.#tryMoveBlockToEnd(now)) return false;
     }
     return this.slots.slotOf[looker] !== NONE;
   }
 
-  #unseenAttempt(now: number): number | undefined {
+  #findUnobservedCas(now: number): number | undefined {
     const { call, to } = this.#facts.history;
-    const attempts = this.#unseenAttempts.get(this.#state);
+    const attempts = this.#unobservedCasByState.get(this.#state);
     if (attempts && attempts.length > 0 && call[attempts.at(-1)!]! <= now) return attempts.pop();
-    const write = this.#unseenWrites.at(-1);
+    const write = this.#unobservedWrites.at(-1);
     if (write === undefined || call[write]! > now || to[write] === this.#state) return undefined;
-    return this.#unseenWrites.pop();
+    return this.#unobservedWrites.pop();
   }
 
   /**
@@ -201,7 +205,7 @@ class PlacementSweep<S, I, O> {
    * found. The write must have been called by `now`. Prefers the first such block that can end by `now`, then one that
    * can end before the next block in the order must begin.
    */
-  #beginEarly(now: number): boolean {
+  #tryBeginBlockEarly(now: number): boolean {
     const { history, versions, blocks, order } = this.#facts;
     const end = Math.min(order.blocks.length, this.#position + MAX_BLOCKS_EXAMINED);
     let found = NONE;
@@ -225,11 +229,11 @@ class PlacementSweep<S, I, O> {
     return true;
   }
 
-  #putLast(now: number): boolean {
-    const block = this.slots.putLast(this.#state, now, this.#pendingFailedCas);
+  #tryMoveBlockToEnd(now: number): boolean {
+    const block = this.slots.tryMoveBlockToEnd(this.#state, now, this.#pendingFailedCas);
     if (block === NONE) return false;
     this.#block = block;
-    this.#markCurrent(this.slots.versions.at(-1)!);
+    this.#setCurrentVersion(this.slots.versions.at(-1)!);
     return true;
   }
 
@@ -256,17 +260,17 @@ class PlacementSweep<S, I, O> {
     }
   }
 
-  #enterUnseen(operation: number): void {
+  #applyUnobservedOperation(operation: number): void {
     this.#block = NONE;
     this.#enterVersion(this.#facts.versions.versionByOperation[operation]!);
   }
 
   #enterVersion(version: number): void {
     this.slots.push(version, this.#block);
-    this.#markCurrent(version);
+    this.#setCurrentVersion(version);
   }
 
-  #markCurrent(version: number): void {
+  #setCurrentVersion(version: number): void {
     const { state, producer, versionByOperation } = this.#facts.versions;
     const by = producer[version]!;
     const unseen = this.#facts.history.kindOf[by] === UPDATE && versionByOperation[by] === version;

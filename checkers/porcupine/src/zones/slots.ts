@@ -15,7 +15,7 @@ import type { History } from './history.ts';
 import { NONE } from '../kinds.ts';
 import { INITIAL_VERSION, type Versions } from './versions.ts';
 
-/** Maximum number of slots that `putLast` looks back. */
+/** Maximum number of slots that `tryMoveBlockToEnd` looks back. */
 const MAX_LOOK_BACK = 32;
 /** Marks a no-op or failed cas that has no position in the linearization yet but may get one later. */
 const NOT_YET_PLACED = -2;
@@ -57,7 +57,7 @@ export class Slots {
   }
 
   /** Linearizes a no-op or failed cas in the latest state. */
-  placeInLatest(looker: number): void {
+  placeInLatestState(looker: number): void {
     this.#placeObserver(looker, this.versions.length - 1);
   }
 
@@ -68,7 +68,7 @@ export class Slots {
    * string. No-ops and failed cas operations that lose their place but return after `now` are removed from their slots
    * and added to `again`.
    */
-  putLast(state: number, now: number, again: number[]): number {
+  tryMoveBlockToEnd(state: number, now: number, again: number[]): number {
     const count = this.versions.length;
     let lasts = -Infinity;
     let end = count;

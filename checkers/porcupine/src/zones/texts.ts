@@ -21,9 +21,9 @@ interface AppendSplit {
   readonly prefix: string;
 }
 
-export class Texts {
+export class StringProducerIndex {
   /** Maps each initial or written string to its version, or to `SEVERAL_PRODUCERS` if the string has several producers. */
-  readonly #bases: ReadonlyMap<string, Producer>;
+  readonly #producerByBaseString: ReadonlyMap<string, Producer>;
   readonly #baseLengths: ReadonlySet<number>;
   /** Maps each appended string to its operation, or to `SEVERAL_PRODUCERS` if several operations append that string. */
   readonly #appends = new Map<string, number>();
@@ -38,7 +38,7 @@ export class Texts {
     newVersion: (append: number, parent: number) => number,
     budget: Budget,
   ) {
-    this.#bases = bases;
+    this.#producerByBaseString = bases;
     this.#baseLengths = new Set([...bases.keys()].map(({ length }) => length));
     for (const [operation, text] of appends)
       this.#appends.set(text, this.#appends.has(text) ? SEVERAL_PRODUCERS : operation);
@@ -86,11 +86,12 @@ export class Texts {
   }
 
   #isBase(text: string): boolean {
-    return this.#baseLengths.has(text.length) && this.#bases.has(text);
+    return this.#baseLengths.has(text.length) && this.#producerByBaseString.has(text);
   }
 
   #combineProducers(text: string, splits: readonly AppendSplit[]): Producer {
-    let made: Producer = (this.#isBase(text) ? this.#bases.get(text) : undefined) ?? NO_PRODUCER;
+    let made: Producer =
+      (this.#isBase(text) ? this.#producerByBaseString.get(text) : undefined) ?? NO_PRODUCER;
     let only: AppendSplit | undefined;
     for (const split of splits) {
       const before = this.#producers.get(split.prefix)!;

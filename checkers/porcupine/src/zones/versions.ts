@@ -6,8 +6,8 @@
 import type { Budget } from '../budget.ts';
 import type { Model } from '../model.ts';
 import { undecided, type History, type Undecided } from './history.ts';
-import { ATTEMPT, CAS, NONE, UPDATE, WRITE } from '../kinds.ts';
-import { NO_PRODUCER, SEVERAL_PRODUCERS, Texts, type Producer } from './texts.ts';
+import { UNKNOWN_CAS, CAS, NONE, UPDATE, WRITE } from '../kinds.ts';
+import { NO_PRODUCER, SEVERAL_PRODUCERS, StringProducerIndex, type Producer } from './texts.ts';
 
 /** The version before any operation. */
 export const INITIAL_VERSION = 0;
@@ -70,7 +70,7 @@ export function versionsOf<S, I, O>(
   if ('why' in all) return all;
   for (let v = 1; v < count; v++) {
     const by = maker[v]!;
-    if (kindOf[by] === CAS || kindOf[by] === ATTEMPT) all.parent[v] = made[from[by]!]!;
+    if (kindOf[by] === CAS || kindOf[by] === UNKNOWN_CAS) all.parent[v] = made[from[by]!]!;
   }
   return all;
 }
@@ -93,7 +93,7 @@ function withAppendVersions<S, I, O>(
     all.push(NONE);
     return parents.push(before) - 1;
   };
-  const texts = new Texts(bases, appends, newVersion, budget);
+  const texts = new StringProducerIndex(bases, appends, newVersion, budget);
   for (const observed of new Set(from)) {
     if (observed === NONE) continue;
     const version = texts.producerOf(model.text!(states.get(observed))!);

@@ -4,7 +4,7 @@
  */
 import type { Budget } from '../../../budget.ts';
 import type { Graph } from '../../graph.ts';
-import { Integers } from '../../integers.ts';
+import { Int32List } from '../../integers.ts';
 import type { NodeOrder } from '../order.ts';
 
 export interface Cycle {
@@ -19,15 +19,15 @@ interface Adjacency {
   readonly rows: Int32Array;
   readonly fixed: Int32Array;
   readonly last: Int32Array;
-  readonly previous: Integers;
-  readonly ends: Integers;
+  readonly previous: Int32List;
+  readonly ends: Int32List;
 }
 
 export class AcyclicGraph {
   readonly ordering: NodeOrder;
   readonly #forward: Adjacency;
   readonly #backward: Adjacency;
-  readonly #labels = new Integers();
+  readonly #labels = new Int32List();
   readonly #budget: Budget;
   readonly #onMove: (node: number) => void;
   /** By node: the search that visited it last, the node that it was reached from, and the added edge used, or -1. */
@@ -168,8 +168,8 @@ function adjacenciesOf(graph: Graph): readonly [forward: Adjacency, backward: Ad
     rows: starts,
     fixed,
     last: new Int32Array(graph.nodes).fill(-1),
-    previous: new Integers(),
-    ends: new Integers(),
+    previous: new Int32List(),
+    ends: new Int32List(),
   });
   return [adjacency(rows, targets), adjacency(backRows, sources)];
 }

@@ -20,7 +20,7 @@ export interface Choice {
 
 export interface ChoiceSource<C extends Choice> {
   /** Returns choices that the order violates; none if the order is a solution. */
-  violated(positions: Int32Array): C[];
+  findViolatedChoices(positions: Int32Array): C[];
   /** Called for each node whose position may have changed. */
   onNodeMoved(node: number): void;
 }
@@ -58,7 +58,7 @@ class Solver<C extends Choice> {
   /** By choice id: the variable of its first option. */
   readonly #firstVariables = new Map<number, number>();
   /** By variable. The reason of an assignment at level 0 is a unit clause. */
-  readonly #options: (readonly number[])[] = [];
+  readonly #optionsByVariable: (readonly number[])[] = [];
   readonly #levels: number[] = [];
   readonly #reasons: (Clause<C> | undefined)[] = [];
   /** By literal: its value, and the clauses that watch it. */
@@ -68,8 +68,8 @@ class Solver<C extends Choice> {
   #propagatedCount = 0;
   /** By decision: the length of the trail and the number of added edges before it. */
   readonly #decisions: { readonly trail: number; readonly edges: number }[] = [];
-  #pending: C[] = [];
-  #bytes = 0;
+  #pendingChoices: C[] = [];
+  #allocatedBytes = 0;
 
   constructor(graph: Graph, ordering: NodeOrder, source: ChoiceSource<C>, budget: Budget) {
     this.#graph = new AcyclicGraph(graph, ordering, budget, (node) => source.onNodeMoved(node));
@@ -87,7 +87,7 @@ class Solver<C extends Choice> {
         if (conflict === undefined) continue;
       }
       if (this.#decisions.length === 0)
-        return { contradiction: this.#resolveWithUnits(conflict, []), options: this.#options };
+        return { contradiction: this.#resolveWithUnits(conflict, []), options: this.#optionsByVariable };
       this.#learnFromConflict(conflict);
     }
   }
@@ -96,15 +96,17 @@ class Solver<C extends Choice> {
     const { positions } = this.#graph.ordering;
     for (;;) {
       // A choice stays pending until it is satisfied, because its decision may be undone.
-      for (; this.#pending.length > 0; this.#pending.pop()) {
-        const choice = this.#pending.at(-1)!;
+      for (; this.#pendingChoices.length > 0; this.#pendingChoices.pop()) {
+        const choice = this.#pendingChoices.at(-1)!;
         this.#budget.spend(10 * choice.options.length);
         if (choice.options.every((edges) => this.#backwardDistance(edges) > 0)) return choice;
       }
       const startOf = ({ options }: C): number => positions[options[0]?.[1] ?? 0]!;
-      this.#pending = this.#source.violated(positions).sort((a, b) => startOf(b) - startOf(a));
-      this.#budget.spend(100 * this.#pending.length);
-      if (this.#pending.length === 0) return undefined;
+      this.#pendingChoices = this.#source
+        .findViolatedChoices(positions)
+        .sort((a, b) => startOf(b) - startOf(a));
+      this.#budget.spend(100 * this.#pendingChoices.length);
+      if (this.#pendingChoices.length === 0) return undefined;
     }
   }
 
@@ -121,7 +123,7 @@ class Solver<C extends Choice> {
   #decideOption(choice: C): Clause<C> | undefined {
     let first = this.#firstVariables.get(choice.id);
     if (first === undefined) {
-      first = this.#options.length;
+      first = this.#optionsByVariable.length;
       const clause = this.#addChoice(choice);
       if (clause.literals.length < 2) {
         this.#backtrack(0);
@@ -133,7 +135,7 @@ class Solver<C extends Choice> {
     let [best, least] = [-1, Infinity];
     for (let variable = first; variable < first + choice.options.length; variable++) {
       if (this.#values[2 * variable] !== UNASSIGNED) continue;
-      const displacement = this.#backwardDistance(this.#options[variable]!);
+      const displacement = this.#backwardDistance(this.#optionsByVariable[variable]!);
       if (displacement < least) [best, least] = [variable, displacement];
     }
     this.#decisions.push({ trail: this.#trail.length, edges: this.#graph.size });
@@ -142,13 +144,13 @@ class Solver<C extends Choice> {
   }
 
   #addChoice(choice: C): Clause<C> {
-    this.#firstVariables.set(choice.id, this.#options.length);
+    this.#firstVariables.set(choice.id, this.#optionsByVariable.length);
     const literals = choice.options.map((edges) => {
       this.#values.push(UNASSIGNED, UNASSIGNED);
       this.#watches.push(undefined, undefined);
       this.#levels.push(0);
       this.#reasons.push(undefined);
-      return 2 * (this.#options.push(edges) - 1);
+      return 2 * (this.#optionsByVariable.push(edges) - 1);
     });
     this.#chargeMemory(500 + 300 * literals.length);
     return this.#watchClause({ literals, choice });
@@ -156,7 +158,7 @@ class Solver<C extends Choice> {
 
   #chargeMemory(bytes: number): void {
     this.#budget.spend(bytes / 4);
-    this.#budget.checkMemory((this.#bytes += bytes));
+    this.#budget.checkMemory((this.#allocatedBytes += bytes));
   }
 
   #watchClause(clause: Clause<C>): Clause<C> {
@@ -194,7 +196,7 @@ class Solver<C extends Choice> {
   }
 
   #addEdges(literal: number): Clause<C> | undefined {
-    const edges = this.#options[literal >> 1]!;
+    const edges = this.#optionsByVariable[literal >> 1]!;
     for (let at = 0; at < edges.length; at += 2) {
       const cycle = this.#graph.add(edges[at]!, edges[at + 1]!, literal ^ 1);
       if (cycle === undefined) continue;

@@ -30,7 +30,7 @@ export function designOf(services: readonly Service[], preferred: readonly strin
   const system = systemUnderTest(parts, preferred);
   if (system === undefined)
     throw new SetupError(`nothing keeps running: ${namesOf(services)} seem to be one-time jobs`);
-  const targets = [...system.services, ...system.supporting];
+  const targets = [...system.services, ...system.supportingServices];
   const refusals = describeRefusedKeys(withDependencies(targets, services));
   if (refusals !== '')
     throw new SetupError(

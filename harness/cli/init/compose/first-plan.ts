@@ -13,10 +13,13 @@ export interface FirstPlanOptions {
   /** The path of the client module, relative to the plan, if the design needs one. */
   readonly module?: string | undefined;
   /** Whether the user has selected services, so that the plan must list them. */
-  readonly isSelection?: boolean;
+  readonly hasSelectedServices?: boolean;
 }
 
-export function firstPlan(design: Design, { name, files, module, isSelection }: FirstPlanOptions): string {
+export function firstPlan(
+  design: Design,
+  { name, files, module, hasSelectedServices: isSelection }: FirstPlanOptions,
+): string {
   const { client: choice, targets, others, jobs, omitted, edits, guesses, notes } = design;
   const services = [...targets, ...others, ...jobs];
   const isSubset =
@@ -63,7 +66,7 @@ export function firstPlan(design: Design, { name, files, module, isSelection }: 
   return `${lines.join('\n')}\n`;
 }
 
-export function clientNodesOf({ to, isSingle }: ClientChoice): readonly string[] {
+export function clientNodesOf({ to, usesSingleReplica: isSingle }: ClientChoice): readonly string[] {
   return to.map(({ kind, replicas }) => (isSingle && replicas > 1 ? `${kind}-1` : kind));
 }
 
@@ -74,7 +77,7 @@ function faultsOf({ targets, others, client }: Design): readonly string[] {
       ? ''
       : `, among: ${toFlowYaml(services.map(({ kind }) => kind))}`;
   const nodes = clientNodesOf(client);
-  const served = client.isSingle ? 1 : sizeOf({ services: client.to });
+  const served = client.usesSingleReplica ? 1 : sizeOf({ services: client.to });
   const size = sizeOf({ services: targets });
   const crashed =
     served === 1

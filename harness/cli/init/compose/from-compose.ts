@@ -62,7 +62,7 @@ function write(plan: string, options: ComposeOptions): void {
     name: isPlanName(project.name) ? project.name : 'compose',
     files: files.map((file) => relative(folder, file)),
     module: module && `./${basename(module)}`,
-    isSelection: selected.length > 0,
+    hasSelectedServices: selected.length > 0,
   });
   makeFolder(folder);
   writeFileSync(plan, text, { flag: 'wx' });

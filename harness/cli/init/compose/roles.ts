@@ -17,7 +17,7 @@ const MEMBER_SUFFIX =
 const ADMIN_COMMAND =
   /^((redis|valkey)-(cli|trib\S*)|etcdctl|mongo(sh|import|restore)?|psql|pg_restore|mysql(sh)?|mariadb|rabbitmq(ctl|admin)|cqlsh|kafka-topics\S*|rpk topic|mc|curl|chown|chmod|openssl|flyway|liquibase|(cockroach(\.sh)? )?(init|sql|cert))( |$)/;
 /** Commands that show nothing about a service. */
-const NEUTRAL_COMMAND =
+const GENERIC_COMMAND_PATTERN =
   /^(sleep|echo|printf|set|cd|mkdir|cp|cat|yes|true|exit|done|fi|for|getent|grep|awk|test|\[|wait-for\S*|pg_isready|mysqladmin)( |$)/;
 const IDLE_COMMAND = /^(sleep (inf\w*|\d{4,}|\d+[hd])|tail -f( \/dev\/null)?)$/i;
 
@@ -44,7 +44,7 @@ export function roleOfService(service: Service): ServiceRole {
       : { service, role: 'server', product: byCommand, sign: 'command' };
   }
   if (images.some((image) => MONITORING_NAME.test(image))) return { service, role: 'observer' };
-  const work = commands.filter((command) => !NEUTRAL_COMMAND.test(command));
+  const work = commands.filter((command) => !GENERIC_COMMAND_PATTERN.test(command));
   const isIdle = commands.some((command) => IDLE_COMMAND.test(command));
   const byImage = productMatching('image', images);
   // A server's image that starts no server runs only tools. Other images may run an application after the tools.

@@ -12,7 +12,7 @@ export interface ServiceGroup {
 
 export interface SystemUnderTest extends ServiceGroup {
   /** The servers of other groups that the system needs, such as ZooKeeper for Kafka. */
-  readonly supporting: readonly Service[];
+  readonly supportingServices: readonly Service[];
   /** Other groups that could as well be meant. */
   readonly alternatives: readonly ServiceGroup[];
 }
@@ -69,7 +69,7 @@ export function systemUnderTest(
     !(isReplicatedProduct && sizeOf(other) === 1);
   return {
     ...chosen,
-    supporting: supporting.flatMap(({ services }) => services),
+    supportingServices: supporting.flatMap(({ services }) => services),
     alternatives: others.filter(isRival),
   };
 }

@@ -39,14 +39,14 @@ const MAX_PARENTS = 12;
 const hasSingleNode = ({ plan }: Candidate): boolean => plan.system.nodes === 1;
 const lastOperationPair = ({ sequence }: SequenceTarget): string => sequence.slice(-2).join('\n');
 
-export class AtFileOperation implements Mutator {
+export class FileOperationMutator implements Mutator {
   readonly name = 'at-file-operation';
   readonly weight = 3.5;
   readonly #targets = new Map<string, SequenceTarget>();
   readonly #counts: Record<string, number> = {};
   /** The number of seeds that were aimed between each pair of operations. */
   readonly #seedsByPair = new Map<string, number>();
-  #chosen = 0;
+  #chosenCount = 0;
 
   /**
    * Takes the rarest open sequence among those whose last two operations were tried least. Every fourth seed, starting
@@ -60,7 +60,7 @@ export class AtFileOperation implements Mutator {
       open.map((target) => [target, rarestOperationCount(target.sequence, this.#counts)]),
     );
     open.sort((a, b) => rarity.get(a)! - rarity.get(b)! || a.runs - b.runs);
-    const isCommon = this.#chosen % 4 === 0;
+    const isCommon = this.#chosenCount % 4 === 0;
     const seedsAt = (one: SequenceTarget): number => this.#seedsByPair.get(lastOperationPair(one)) ?? 0;
     const target = isCommon
       ? (open.findLast(({ parents }) => hasSingleNode(parents[0]!.candidate)) ?? open.at(-1))
@@ -73,7 +73,7 @@ export class AtFileOperation implements Mutator {
       candidate,
       parent,
       onChosen: () => {
-        this.#chosen++;
+        this.#chosenCount++;
         this.#seedsByPair.set(lastOperationPair(target), seedsAt(target) + 1);
         Object.assign(target, { isOpen: false, tries: target.tries + 1 });
       },

@@ -1,7 +1,7 @@
 /** Repeats a parent, and holds a thread or cuts the power where it enters a function that few seeds have reached. */
 import type { NemesisEntry } from '../../../../nemesis/faults.ts';
 import type { Random } from '../../../../nemesis/random.ts';
-import { COMMON_SEEDS } from '../../../coverage/reached-code.ts';
+import { MAX_SEEDS_PER_FUNCTION } from '../../../coverage/reached-code.ts';
 import { chance, logUniform, pick, pickWeighted } from '../../../faults/draw.ts';
 import { formatRoundedDuration } from '../../../faults/drawing.ts';
 import { nemesisEntry } from '../../../plan/index.ts';
@@ -19,7 +19,7 @@ import {
 
 interface FunctionTarget {
   readonly name: string;
-  /** The number of seeds that entered the function, up to `COMMON_SEEDS`. */
+  /** The number of seeds that entered the function, up to `MAX_SEEDS_PER_FUNCTION`. */
   seeds: number;
   tries: number;
   /** The latest run that first entered it while faults were possible. */
@@ -35,7 +35,7 @@ const HOLDS_PER_RUN = 3;
 /** How long a thread is held, in ms: from longer than a sync to about an election timeout. */
 const HOLD_DURATION_MS = { min: 5, max: 600 } as const;
 
-export class AtFunction implements Mutator {
+export class FunctionTriggerMutator implements Mutator {
   readonly name = 'at-function';
   readonly weight = 2.5;
   readonly #targets = new Map<string, FunctionTarget>();
@@ -43,7 +43,7 @@ export class AtFunction implements Mutator {
 
   propose({ hasRoom, seed, random }: Request): Proposal | undefined {
     if (this.#seeds < MIN_SEEDS) return undefined;
-    const limit = Math.min(COMMON_SEEDS - 1, this.#seeds / 2);
+    const limit = Math.min(MAX_SEEDS_PER_FUNCTION - 1, this.#seeds / 2);
     const rare = [...this.#targets.values()].filter(
       ({ parent, seeds }) => parent !== undefined && seeds <= limit && hasRoom(parent),
     );
@@ -80,7 +80,7 @@ export class AtFunction implements Mutator {
       const target = this.#targets.get(name) ?? { name, seeds: 0, tries: 0 };
       this.#targets.set(name, target);
       // Whether a run still reports a common function depends on the order in which runs finish.
-      if (target.seeds === COMMON_SEEDS) continue;
+      if (target.seeds === MAX_SEEDS_PER_FUNCTION) continue;
       target.seeds++;
       if (parent === undefined) continue;
       const { candidate, start } = parent;

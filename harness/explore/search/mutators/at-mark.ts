@@ -12,7 +12,7 @@ interface MarkTarget {
   readonly parent: Candidate;
 }
 
-export class AtMark implements Mutator {
+export class MarkTriggerMutator implements Mutator {
   readonly name = 'at-mark';
   readonly weight = 4;
   /** The latest parent of each mark of a program, and how many faults were aimed at the mark. */

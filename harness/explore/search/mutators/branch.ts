@@ -9,7 +9,7 @@ import type { Mutator } from './mutator.ts';
 const LATEST_BRANCH_SHARE = 0.65;
 const MAX_BRANCHES = 4;
 
-export const branch: Mutator = {
+export const branchMutator: Mutator = {
   name: 'branch',
   weight: 1.5,
   propose({ corpus, hasRoom, seed, random }) {

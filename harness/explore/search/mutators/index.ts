@@ -1,13 +1,20 @@
 import type { Space } from '../../space.ts';
-import { AtFileOperation } from './at-file-operation.ts';
-import { AtFunction } from './at-function.ts';
-import { AtMark } from './at-mark.ts';
-import { branch } from './branch.ts';
+import { FileOperationMutator } from './at-file-operation.ts';
+import { FunctionTriggerMutator } from './at-function.ts';
+import { MarkTriggerMutator } from './at-mark.ts';
+import { branchMutator } from './branch.ts';
 import { FreshMutator } from './fresh.ts';
 import type { Mutator } from './mutator.ts';
-import { vary } from './vary.ts';
+import { variationMutator } from './vary.ts';
 
 /** Returns the mutators of one search. Those whose feedback a system lacks never make a proposal. */
 export function mutatorsFor(space: Space): readonly Mutator[] {
-  return [new FreshMutator(space), vary, branch, new AtMark(), new AtFileOperation(), new AtFunction()];
+  return [
+    new FreshMutator(space),
+    variationMutator,
+    branchMutator,
+    new MarkTriggerMutator(),
+    new FileOperationMutator(),
+    new FunctionTriggerMutator(),
+  ];
 }

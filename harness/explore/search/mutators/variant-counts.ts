@@ -7,18 +7,18 @@
 type VariantChoices = readonly string[];
 
 export class VariantCounts {
-  readonly #used = new Set<string>();
+  readonly #usedVariants = new Set<string>();
   /** The number of seeds whose variants begin with each prefix. */
   readonly #seeds = new Map<string, number>();
 
   add(variants: VariantChoices): void {
-    for (const variant of variants) this.#used.add(variant);
+    for (const variant of variants) this.#usedVariants.add(variant);
     for (const prefix of prefixesOf(variants)) this.#seeds.set(prefix, (this.#seeds.get(prefix) ?? 0) + 1);
   }
 
   /** Returns how many of the choices have had no seed. */
   unused(variants: VariantChoices): number {
-    return variants.filter((variant) => !this.#used.has(variant)).length;
+    return variants.filter((variant) => !this.#usedVariants.has(variant)).length;
   }
 
   /**

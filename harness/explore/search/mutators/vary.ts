@@ -3,7 +3,7 @@ import { validCandidate } from '../../strategy.ts';
 import { mutate } from '../../variation.ts';
 import { withTracing, type Mutator } from './mutator.ts';
 
-export const vary: Mutator = {
+export const variationMutator: Mutator = {
   name: 'vary',
   weight: 3,
   propose({ corpus, hasRoom, seed, source, random }) {

@@ -20,7 +20,7 @@ const TWO_BYTE_FORMS = parseOpcodeTable(`
   dddddddddddddddd mmmmmmmmmmmmmmmm ...mBmmm...mBmmm mmmmmmmmmmBmmmmm
   mmBmBBBm........ mmmmmmmmmmmmmmmm mmmmmmmmmmmmmmmm mmmmmmmmmmmmmmmm`);
 /** The forms of the other opcode maps: 0F38, 0F3A, those of AVX-512's half precision, and those of AMD's XOP. */
-const MAP_FORMS: Readonly<Record<number, string>> = {
+const FORMS_BY_OPCODE_MAP: Readonly<Record<number, string>> = {
   2: 'm',
   3: 'B',
   5: 'm',
@@ -34,7 +34,7 @@ const MAX_LENGTH = 15;
 const [REX_B, REX_W] = [1, 8];
 
 /** Values of `Decoder.base`. Other registers have their usual numbers. */
-export const SPECIAL_BASES = { none: -1, absolute: -2, rip: -3, rsp: 4, rbp: 5, r14: 14 } as const;
+export const BASE_REGISTER_CODES = { none: -1, absolute: -2, rip: -3, rsp: 4, rbp: 5, r14: 14 } as const;
 
 function parseOpcodeTable(rows: string): readonly string[] {
   return [...rows.replaceAll(/\s/g, '')];
@@ -48,7 +48,7 @@ export class Decoder {
   /** The `reg` field of the ModRM byte, which extends some opcodes. */
   extension = 0;
   /** The base register of the memory operand. */
-  base: number = SPECIAL_BASES.none;
+  base: number = BASE_REGISTER_CODES.none;
   /** The displacement of the memory operand, if it has 32 bits. */
   displacement = 0;
   /** The immediate operand or the distance of a branch, if it has 8 or 32 bits. */
@@ -100,11 +100,11 @@ export class Decoder {
     }
     const byte = code[at++]!;
     this.opcode = map * 0x100 + byte;
-    let form = map === 0 ? ONE_BYTE_FORMS[byte] : map === 1 ? TWO_BYTE_FORMS[byte] : MAP_FORMS[map];
+    let form = map === 0 ? ONE_BYTE_FORMS[byte] : map === 1 ? TWO_BYTE_FORMS[byte] : FORMS_BY_OPCODE_MAP[map];
     if (this.isVector && map === 1 && form !== 'B' && byte !== 0x77) form = 'm';
     if (form === undefined || form === 'x') return false;
 
-    this.base = SPECIAL_BASES.none;
+    this.base = BASE_REGISTER_CODES.none;
     this.extension = this.displacement = 0;
     if (form === 'm' || form === 'B' || form === 'Z' || form === 't' || form === 'D')
       at = this.#readOperand(code, at, rex);
@@ -132,7 +132,8 @@ export class Decoder {
     if (mode === 3) return at;
     const hasSib = (modrm & 7) === 4;
     const register = (hasSib ? code[at++]! : modrm) & 7;
-    if (mode === 0 && register === 5) this.base = hasSib ? SPECIAL_BASES.absolute : SPECIAL_BASES.rip;
+    if (mode === 0 && register === 5)
+      this.base = hasSib ? BASE_REGISTER_CODES.absolute : BASE_REGISTER_CODES.rip;
     else this.base = register + ((rex & REX_B) === 0 ? 0 : 8);
     if (mode === 1) return at + 1;
     if (mode === 0 && this.base >= 0) return at;

@@ -42,7 +42,7 @@ export interface FunctionRange extends Range {
 
 export class ElfFile {
   /** Whether the file is loaded at its link-time addresses, so that its code may contain absolute addresses. */
-  readonly isFixed: boolean;
+  readonly hasFixedLoadAddress: boolean;
   /** The segments that are loaded into memory. */
   readonly segments: readonly Segment[];
   /** Empty if the section table was stripped. */
@@ -79,7 +79,7 @@ export class ElfFile {
   constructor(fd: number, header: Buffer) {
     this.#fd = fd;
     this.#size = fstatSync(fd).size;
-    this.isFixed = header.readUInt16LE(16) === ET_EXEC;
+    this.hasFixedLoadAddress = header.readUInt16LE(16) === ET_EXEC;
     const segments = this.#readTable(readUint64(header, 32), header.readUInt16LE(56), 56).map(segmentOf);
     this.segments = segments.filter(({ type }) => type === PT_LOAD);
     this.frameIndex = segments.find(({ type }) => type === PT_GNU_EH_FRAME)?.start;

@@ -27,7 +27,7 @@ export const isStandardName = (name: string): boolean =>
   /^<?&?(?:mut )?(?:std|core|alloc|hashbrown|__gnu_cxx|__cxxabiv1)::/.test(name);
 
 /** Returns whether `symbol` is the part of a function that the compiler has moved out of the way. */
-export const isFragment = (symbol: string): boolean =>
+export const isSplitFunctionPart = (symbol: string): boolean =>
   /\.(?:cold|part)\b/.test(CLONE_SUFFIX.exec(symbol)?.[0] ?? '');
 
 /**

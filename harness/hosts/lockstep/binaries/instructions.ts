@@ -1,5 +1,5 @@
 /** Decodes one function, and determines which of its bytes are certain to be instructions. */
-import { SPECIAL_BASES, Decoder } from './decoder.ts';
+import { BASE_REGISTER_CODES, Decoder } from './decoder.ts';
 import type { ElfFile, Range } from './elf.ts';
 
 /** How control leaves an instruction. `stop` is a return or a trap. */
@@ -10,7 +10,7 @@ export interface Instruction {
   readonly flow: ControlFlow;
   /** The destination of a direct call, branch or jump. */
   readonly target: number | undefined;
-  /** The base register of the memory that the instruction reads or writes (`SPECIAL_BASES`). */
+  /** The base register of the memory that the instruction reads or writes (`BASE_REGISTER_CODES`). */
   readonly base: number;
   /** The address in the memory operand, if it is fixed. `lea` has one without accessing it. */
   readonly operand: number | undefined;
@@ -43,7 +43,7 @@ export function instructionsOf(file: ElfFile, func: Range): Instruction[] | unde
   let address = func.start;
   for (; address < func.end; address += decoder.length) {
     if (!decoder.decode(code, address - func.start)) return undefined;
-    instructions.push(instructionOf(decoder, address, file.isFixed));
+    instructions.push(instructionOf(decoder, address, file.hasFixedLoadAddress));
   }
   return address === func.end && markReached(instructions, func) ? instructions : undefined;
 }
@@ -54,14 +54,14 @@ function instructionOf(decoder: Decoder, address: number, isFixed: boolean): Ins
   const flow = controlFlowOf(decoder);
   // Prefetches and long no-ops have a memory operand too.
   const accesses = opcode !== LEA && (isVector || opcode < 0x118 || opcode > 0x11f) && !isThreadLocal;
-  const isAbsolute = isFixed && base === SPECIAL_BASES.absolute && !isThreadLocal;
+  const isAbsolute = isFixed && base === BASE_REGISTER_CODES.absolute && !isThreadLocal;
   return {
     address,
     flow,
     target: flow === 'next' || flow === 'stop' || opcode === GROUP_5 ? undefined : next + decoder.immediate,
-    base: accesses ? base : SPECIAL_BASES.none,
-    operand: base === SPECIAL_BASES.rip ? next + displacement : isAbsolute ? displacement : undefined,
-    isAtomic: decoder.hasLock || ((opcode === 0x86 || opcode === 0x87) && base !== SPECIAL_BASES.none),
+    base: accesses ? base : BASE_REGISTER_CODES.none,
+    operand: base === BASE_REGISTER_CODES.rip ? next + displacement : isAbsolute ? displacement : undefined,
+    isAtomic: decoder.hasLock || ((opcode === 0x86 || opcode === 0x87) && base !== BASE_REGISTER_CODES.none),
     isPadding: !isVector && (opcode === LONG_NOP || (opcode === NOP && decoder.length <= 2)),
     isSteppable: isVector || !UNSTEPPABLE_OPCODES.has(opcode),
     isReached: false,
@@ -98,7 +98,7 @@ function markReached(instructions: readonly Instruction[], { start, end }: Range
       if (
         flow === 'jump' &&
         target === undefined &&
-        instruction.base !== SPECIAL_BASES.rip &&
+        instruction.base !== BASE_REGISTER_CODES.rip &&
         !hasJumpTable
       ) {
         // The cases of a `switch` are known only to its table, so any instruction may be one.

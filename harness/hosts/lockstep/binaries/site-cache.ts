@@ -9,7 +9,7 @@ import type { Sites } from './sites.ts';
 /** Increase this whenever the sites or the code map of a binary change, because seeds would otherwise depend on the cache. */
 const CACHE_VERSION = 3;
 /** The oldest entries are removed when the cache grows beyond this many bytes. */
-const MAX_SIZE = 256 * 1024 * 1024;
+const MAX_CACHE_BYTES = 256 * 1024 * 1024;
 /** An entry is a checksum, followed by its body. For sites, that is the three arrays. */
 const [CHECKSUM_SIZE, BYTES_PER_SITE] = [4, 6];
 
@@ -57,7 +57,7 @@ function pruneCache(folder: string): void {
   });
   let total = 0;
   for (const { name, size } of entries.sort((one, other) => other.time - one.time))
-    if ((total += size) > MAX_SIZE) rmSync(join(folder, name), { force: true });
+    if ((total += size) > MAX_CACHE_BYTES) rmSync(join(folder, name), { force: true });
 }
 
 function ignoringFileErrors<Result>(work: () => Result): Result | undefined {

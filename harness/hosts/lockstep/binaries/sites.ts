@@ -1,6 +1,6 @@
 /** Finds the *sites* of a binary: the instructions at which a thread can be stopped by a breakpoint. */
 import { findBasicBlocks } from './blocks.ts';
-import { SPECIAL_BASES } from './decoder.ts';
+import { BASE_REGISTER_CODES } from './decoder.ts';
 import { indexAt, type ElfFile, type FunctionRange } from './elf.ts';
 import { listFunctions, isGoFunction } from './functions.ts';
 import { goOrigins, isClosure, isSynchronizingFunction } from './go-names.ts';
@@ -55,7 +55,7 @@ export function findSites(file: ElfFile): Sites {
     for (const { operand, base, isReached } of instructions) {
       const index = operand === undefined || !isReached ? -1 : indexAt(functions, operand);
       // The address of a function's start is an ordinary function pointer.
-      if (index >= 0 && (base !== SPECIAL_BASES.none || operand !== functions[index]!.start))
+      if (index >= 0 && (base !== BASE_REGISTER_CODES.none || operand !== functions[index]!.start))
         containsData.add(index);
     }
     const isSupport = !isGoFunction(func) && func.name !== undefined && isSupportCode(func.name);
@@ -87,9 +87,9 @@ function flagsOf(
   const hasFramePointer = FRAME_POINTER_SETUP.test(file.bytesAt(func.start).toString('hex', 0, 8));
   // Go keeps the current goroutine in r14.
   const privateBases: number[] = [
-    SPECIAL_BASES.none,
-    SPECIAL_BASES.rsp,
-    isGo ? SPECIAL_BASES.r14 : hasFramePointer ? SPECIAL_BASES.rbp : SPECIAL_BASES.none,
+    BASE_REGISTER_CODES.none,
+    BASE_REGISTER_CODES.rsp,
+    isGo ? BASE_REGISTER_CODES.r14 : hasFramePointer ? BASE_REGISTER_CODES.rbp : BASE_REGISTER_CODES.none,
   ];
   flags[entryInstructionOf(func, instructions)] =
     SITE_FLAGS.entry | (isGo && isClosure(func.name) ? SITE_FLAGS.sync : 0);
@@ -136,7 +136,7 @@ function createSyncCallPredicate(
     return LIBRARY_STUB.test(file.bytesAt(target).toString('hex', 0, 7));
   };
   return ({ target, base }) => {
-    if (target === undefined) return base === SPECIAL_BASES.rip;
+    if (target === undefined) return base === BASE_REGISTER_CODES.rip;
     const isSync = known.get(target) ?? isSyncTarget(target);
     known.set(target, isSync);
     return isSync;

@@ -35,7 +35,7 @@ export class Bytes {
   }
 
   /** Appends what `write` appends, after its length. */
-  sized(write: () => void): this {
+  lengthPrefixed(write: () => void): this {
     const start = this.int(0, 4).length;
     write();
     this.#buffer.writeUInt32LE(this.length - start, start - 4);

@@ -23,7 +23,7 @@ const LINE_OPCODES = {
 /** The sizes of instructions and lines, and the number of arguments of each standard opcode. */
 const LINE_PARAMETERS = [1, 1, 1, 0, 1, 10, 0, 1, 1, 1, 1, 0, 0, 0, 1];
 /** On entry to a function, the return address is at the top of the stack. */
-const COMMON_FRAME = [0xff, 0xff, 0xff, 0xff, 3, 0, 1, 0x78, 16, 0x0c, 7, 8, 0x90, 1];
+const COMMON_INFORMATION_ENTRY = [0xff, 0xff, 0xff, 0xff, 3, 0, 1, 0x78, 16, 0x0c, 7, 8, 0x90, 1];
 const FRAME_OPCODES = { advance: 0x04, setSize: 0x0e, noCaller: [0x07, 16] } as const;
 /** Functions that begin a stack, or switch to another one. */
 const OUTERMOST_FUNCTIONS =
@@ -37,8 +37,8 @@ export function buildDwarfSections(go: GoTable): Readonly<Record<string, Buffer>
     writeUnit(info, functions, lines.length);
     writeLines(lines, go, functions);
   }
-  frames.sized(() => frames.bytes(COMMON_FRAME).align());
-  for (const func of go.functions) frames.sized(() => writeFrame(frames, go, func));
+  frames.lengthPrefixed(() => frames.bytes(COMMON_INFORMATION_ENTRY).align());
+  for (const func of go.functions) frames.lengthPrefixed(() => writeFrame(frames, go, func));
   return {
     '.debug_abbrev': Buffer.from(ABBREVIATIONS),
     '.debug_info': info.buffer,
@@ -49,7 +49,7 @@ export function buildDwarfSections(go: GoTable): Readonly<Record<string, Buffer>
 
 function writeUnit(out: Bytes, functions: readonly GoFunction[], lineTable: number): void {
   const [{ start }, { end }] = [functions[0]!, functions.at(-1)!];
-  out.sized(() => {
+  out.lengthPrefixed(() => {
     out.int(4, 2).int(0, 4).int(8, 1);
     out
       .int(1, 1)
@@ -71,8 +71,8 @@ function writeUnit(out: Bytes, functions: readonly GoFunction[], lineTable: numb
 function writeLines(out: Bytes, go: GoTable, functions: readonly GoFunction[]): void {
   const rows = functions.flatMap((func) => go.lineRows(func)).filter(({ line }) => line > 0);
   const files = new Map([...new Set(rows.map(({ file }) => file))].map((file, index) => [file, index + 1]));
-  out.sized(() => {
-    out.int(4, 2).sized(() => {
+  out.lengthPrefixed(() => {
+    out.int(4, 2).lengthPrefixed(() => {
       out.bytes(LINE_PARAMETERS).int(0, 1);
       for (const file of files.keys()) out.string(file).bytes([0, 0, 0]);
       out.int(0, 1);

@@ -57,7 +57,7 @@ function symbolFile(file: ElfFile, go: GoTable): Buffer | undefined {
       .int(end - start, 8);
     strings.string(name);
   }
-  return buildElfFile(file.isFixed ? ET_EXEC : ET_DYN, [
+  return buildElfFile(file.hasFixedLoadAddress ? ET_EXEC : ET_DYN, [
     { ...text, type: SECTION_TYPES.absent, flags: SECTION_FLAGS.code, bytes: Buffer.alloc(0) },
     { name: '.strtab', type: SECTION_TYPES.strings, bytes: strings.buffer },
     { name: '.symtab', type: SECTION_TYPES.symbols, bytes: symbols.buffer },

@@ -5,14 +5,14 @@ import { shortName } from '../binaries/function-names.ts';
 import { MAX_CONCURRENT_THREADS, type HeldThread } from './hold.ts';
 
 /** A busy machine often preempts a thread for less than this, in ms. */
-const LONG_HOLD = 10;
+const LONG_HOLD_MS = 10;
 const MAX_SHOWN_HOLDS = 5;
 
 /** Returns `thread 3 was held for 4 ms in walCheckpoint (wal.c:2190), while thread 1 ran`. */
 export function holdText(held: HeldThread): string {
   const { hold, thread, lasted } = held;
   const who = hold.node === undefined ? `thread ${thread}` : `thread ${thread} of ${hold.node}`;
-  return `${who} was held for ${formatHoldDuration(lasted)} ${placeText(held)}${describeConcurrentThreads(held)}`;
+  return `${who} was held for ${formatHoldDuration(lasted)} ${formatHoldLocation(held)}${describeConcurrentThreads(held)}`;
 }
 
 /**
@@ -29,14 +29,14 @@ export function holdLines(held: readonly HeldThread[], isMinimal: boolean): stri
   const longest = Math.max(...held.map(({ lasted }) => lasted));
   const total = held.reduce((sum, { lasted }) => sum + lasted, 0);
   const what =
-    longest >= LONG_HOLD
+    longest >= LONG_HOLD_MS
       ? `a long hold (${formatHoldDuration(longest)})`
       : `holds of ${formatHoldDuration(total)} in all`;
   const warning = `It needs ${what}, so the cause may be a timeout or a sleep that is too short for a busy machine.`;
   return [
     `${head}${shown.length < held.length ? `. The last ${shown.length}` : ''}:`,
     ...shown.map((each) => `  ${holdText(each)}`),
-    ...(isMinimal && total >= LONG_HOLD ? [warning] : []),
+    ...(isMinimal && total >= LONG_HOLD_MS ? [warning] : []),
   ];
 }
 
@@ -49,7 +49,7 @@ export function unmatchedText(setting: string, names: readonly string[] = []): s
   );
 }
 
-export function placeText({ hold: { at }, path, location = {} }: HeldThread): string {
+export function formatHoldLocation({ hold: { at }, path, location = {} }: HeldThread): string {
   if (typeof at !== 'number')
     return at === 'start' ? 'as it started' : `just before ${basename(path)} exited`;
   const address = `${basename(path)}+0x${at.toString(16)}`;

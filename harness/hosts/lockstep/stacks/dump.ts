@@ -79,7 +79,7 @@ export function writeDumps(folder: string, dumps: readonly Dump[]): void {
 }
 
 /** Removes the other dumps of a run that has just ended, with their files. */
-export function keepDumps(folder: string, isKept: (dump: Dump) => boolean): void {
+export function pruneDumps(folder: string, isKept: (dump: Dump) => boolean): void {
   const dumps = readDumps(folder);
   const kept = dumps.filter(isKept);
   if (kept.length === dumps.length) return;

@@ -6,7 +6,7 @@ import { elideMiddle, formatRunTime, plural } from '../../../words/text.ts';
 import { STACKS_FILE, type Dump, type DumpedThread, type Frame } from './dump.ts';
 import { gdbArguments } from './unwinders.ts';
 
-const SHOWN_LIMITS = { dumps: 3, stacks: 6, frames: 16 } as const;
+const DISPLAY_LIMITS = { dumps: 3, stacks: 6, frames: 16 } as const;
 /** The frames with which the C library and Go start a program or a thread. */
 const STARTUP_FRAME =
   /^(_start|_*libc_start_\w+|start_thread|_*(GI___)?clone3?|runtime\.(goexit|mstart\d?|rt0_go))$/;
@@ -14,9 +14,9 @@ const STARTUP_FRAME =
 /** Returns the stacks of the threads involved, and the command that opens each core file. */
 export function stackLines(dumps: readonly Dump[], folder: string): readonly string[] {
   const here = relative(process.cwd(), folder) || '.';
-  const more = dumps.length - SHOWN_LIMITS.dumps;
+  const more = dumps.length - DISPLAY_LIMITS.dumps;
   return [
-    ...dumps.slice(0, SHOWN_LIMITS.dumps).flatMap((dump) => dumpLines(dump, here)),
+    ...dumps.slice(0, DISPLAY_LIMITS.dumps).flatMap((dump) => dumpLines(dump, here)),
     ...(more > 0 ? [`and ${more} more in ${here}/${STACKS_FILE}`] : []),
     ...new Set(dumps.flatMap(({ problem }) => problem ?? [])),
   ].map(printableLine);
@@ -33,10 +33,10 @@ function dumpLines(dump: Dump, folder: string): readonly string[] {
     const key = JSON.stringify([thread.call, thread.frames]);
     stacks.set(key, [...(stacks.get(key) ?? []), thread]);
   }
-  const more = stacks.size - SHOWN_LIMITS.stacks;
+  const more = stacks.size - DISPLAY_LIMITS.stacks;
   return [
     `${who} ${event} at ${formatRunTime(time)}:`,
-    ...[...stacks.values()].slice(0, SHOWN_LIMITS.stacks).flatMap(threadLines),
+    ...[...stacks.values()].slice(0, DISPLAY_LIMITS.stacks).flatMap(threadLines),
     ...(more > 0 ? [`  and ${plural(more, 'more stack')} in ${STACKS_FILE}`] : []),
     ...(core === undefined
       ? []
@@ -49,10 +49,10 @@ function threadLines(threads: readonly DumpedThread[]): readonly string[] {
   const { call, frames = [] } = threads[0]!;
   const who = `${threads.length === 1 ? 'thread' : 'threads'} ${elideMiddle(threads.map(({ thread }) => thread).join(', '), 60)}`;
   const own = frames.slice(0, frames.findLastIndex((frame) => !isStartup(frame)) + 1 || undefined);
-  const more = own.length - SHOWN_LIMITS.frames;
+  const more = own.length - DISPLAY_LIMITS.frames;
   return [
     `  ${who}${call === undefined ? '' : `, waiting in ${call}`}`,
-    ...own.slice(0, SHOWN_LIMITS.frames).map((frame) => `    ${frameText(frame)}`),
+    ...own.slice(0, DISPLAY_LIMITS.frames).map((frame) => `    ${frameText(frame)}`),
     ...(more > 0 ? [`    and ${plural(more, 'more frame')}`] : []),
   ];
 }

@@ -10,7 +10,7 @@ import { CORES_FOLDER, readDumps, writeDumps, type Dump, type Frame, type Mapped
 import { dumpedExecutablePath, UNWINDERS, type RawFrame, type Unwinder } from './unwinders.ts';
 
 const TIMEOUT_MS = 120_000;
-const NO_UNWINDER = 'stacks need gdb or elfutils; on Debian or Ubuntu: apt-get install gdb';
+const NO_UNWINDER_MESSAGE = 'stacks need gdb or elfutils; on Debian or Ubuntu: apt-get install gdb';
 
 /** `alias` says where the programs saw a project that has moved. Returns the dumps. */
 export async function unwindDumps(folder: string, alias?: FolderAlias): Promise<readonly Dump[]> {
@@ -24,7 +24,7 @@ export async function unwindDumps(folder: string, alias?: FolderAlias): Promise<
       dumps.push(
         unwinder
           ? await unwindDump(withSymbols(dump, folder), folder, unwinder)
-          : { ...dump, problem: NO_UNWINDER },
+          : { ...dump, problem: NO_UNWINDER_MESSAGE },
       );
   }
   if (dumps.length > 0) writeDumps(folder, dumps);

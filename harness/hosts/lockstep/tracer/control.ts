@@ -11,7 +11,7 @@ import { onSignalSent } from './world/signals.ts';
 import type { World } from './world/world.ts';
 
 /** While one operation is held at a moment, the node's other threads have this long to send their replies. */
-const REACTION_TIME = 5 * MILLISECOND;
+const REPLY_GRACE_PERIOD = 5 * MILLISECOND;
 
 /** `isDriverKept` is true for a driver that outlives the run. */
 export function createControl(
@@ -50,7 +50,7 @@ function createControlMethods(
   const moments: [number, FileOperation | null][] = [];
   let failpoints: Failpoints | undefined;
   const report = (id: number, operation: FileOperation | null, isUrgent: boolean): void =>
-    void world.timers.set(clock.deadlineAfter(isUrgent ? 0 : REACTION_TIME), () => {
+    void world.timers.set(clock.deadlineAfter(isUrgent ? 0 : REPLY_GRACE_PERIOD), () => {
       moments.push([id, operation]);
       sys.kill(world.root!.pid, signals[MOMENT_SIGNAL]);
       onSignalSent(world.root!);

@@ -21,7 +21,7 @@ export class InputLog implements Observer {
   readonly #startedAt: number;
   readonly #inputs = new Map<string, Input>();
   /** The processes whose current executable is noted. */
-  readonly #notedProcesses = new WeakSet<Process>();
+  readonly #recordedProcesses = new WeakSet<Process>();
   readonly #openedPaths = new Set<string>();
 
   /** Files that changed after `startedAt`, in ms since 1970, are the run's own output. */
@@ -44,11 +44,11 @@ export class InputLog implements Observer {
 
   #recordInputs(thread: Thread): void {
     const { process, syscall, tid } = thread;
-    if (!this.#notedProcesses.has(process)) {
-      this.#notedProcesses.add(process);
+    if (!this.#recordedProcesses.has(process)) {
+      this.#recordedProcesses.add(process);
       this.#addLinkTarget('executable', `/proc/${tid}/exe`);
     }
-    if (syscall === EXECVE || syscall === EXECVEAT) this.#notedProcesses.delete(process);
+    if (syscall === EXECVE || syscall === EXECVEAT) this.#recordedProcesses.delete(process);
     else if (syscall === OPEN) this.#addOpenedFile(thread, AT_FDCWD, 0);
     else if (syscall === OPENAT) this.#addOpenedFile(thread, thread.int(0), 1);
     else if (syscall === MMAP && (thread.int(2) & PROT_EXEC) !== 0 && thread.int(4) >= 0)

@@ -32,7 +32,7 @@ const HIDDEN_CPUID_BITS: Readonly<Record<number, readonly number[]>> = {
 };
 
 /** A program may leave any value in the register of a subleaf that it does not use. */
-const MAX_IDENTITIES = 4096;
+const MAX_CPUID_CACHE_ENTRIES = 4096;
 
 let runCpuid: ReturnType<typeof machineFunction> | undefined;
 /** By leaf and subleaf. `cpuid` is slow in a virtual machine, and the tracer stays on one processor. */
@@ -64,11 +64,11 @@ export function emulateInstruction(thread: Thread, { clock, processors }: World)
 
 function identifyProcessor(thread: Thread): void {
   runCpuid ??= machineFunction(Buffer.from(CPUID_CODE, 'hex'));
-  const [leaf, subleaf] = [thread.lowHalf(REGISTER.rax), thread.lowHalf(REGISTER.rcx)];
+  const [leaf, subleaf] = [thread.registerLow32(REGISTER.rax), thread.registerLow32(REGISTER.rcx)];
   const key = `${leaf} ${subleaf}`;
   const values = cpuidCache.get(key) ?? new Int32Array(4);
   if (!cpuidCache.has(key)) runCpuid(leaf, subleaf, values);
-  if (cpuidCache.size < MAX_IDENTITIES) cpuidCache.set(key, values);
+  if (cpuidCache.size < MAX_CPUID_CACHE_ENTRIES) cpuidCache.set(key, values);
   OUTPUT_REGISTERS.forEach((register, index) =>
     thread.setRegister(register, (values[index]! & ~(HIDDEN_CPUID_BITS[leaf]?.[index] ?? 0)) >>> 0),
   );

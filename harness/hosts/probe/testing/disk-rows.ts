@@ -1,6 +1,6 @@
 /** Test cases for faults that restart nodes or affect their disks, with what the probe nodes must observe. */
 import { expect } from 'vitest';
-import { LOSSES, DISK_FAULT_KINDS } from '../../../../nemesis/entry.ts';
+import { DATA_LOSS_KINDS, DISK_FAULT_KINDS } from '../../../../nemesis/entry.ts';
 import type { Losses } from '../../../../nemesis/host.ts';
 import type { HostDefinition } from '../../definition.ts';
 import type { Observation } from './probe-run.ts';
@@ -39,7 +39,7 @@ export function diskRows({ runs }: HostDefinition): readonly Row[] {
       runs
     ]('crash', crash),
     rowWithUnsyncedData('shutdown', { fault: 'shutdown', target: 'n1' }),
-    ...LOSSES.map((loses) =>
+    ...DATA_LOSS_KINDS.map((loses) =>
       rowWithUnsyncedData(`power-loss, ${loses}`, { fault: 'power-loss', target: 'n1', loses }, loses),
     ),
     flipRow,

@@ -3,7 +3,7 @@ import { expect } from 'vitest';
 import { DIRECTIONS, type Direction } from '../../../../nemesis/entry.ts';
 import type { CutMode } from '../../../../nemesis/host.ts';
 import type { HostDefinition } from '../../definition.ts';
-import { arrivals, observedDurations, expectAtLeast, distinctResults, type Row } from './row.ts';
+import { receivedMessages, observedDurations, expectAtLeast, distinctResults, type Row } from './row.ts';
 import type { ProbeObservations } from './seen.ts';
 
 const DELAY_MS = 80;
@@ -26,11 +26,12 @@ function partitionRow(mode: CutMode, direction: Direction): Row {
     name: `partition, ${mode}, ${direction}`,
     entry: { fault: 'partition', shape: 'one', target: 'n1', mode, direction },
     during(seen) {
-      expect(arrivals(seen, 'during', 'n2', 'n3')).not.toEqual([]);
+      expect(receivedMessages(seen, 'during', 'n2', 'n3')).not.toEqual([]);
       for (const { from, to, isCut } of links) {
-        if (isCut) expect(arrivals(seen, 'during', from, to), `${from} to ${to}`).toEqual([]);
+        if (isCut) expect(receivedMessages(seen, 'during', from, to), `${from} to ${to}`).toEqual([]);
         if (seen.host.runs === 'programs') checkConnections(seen, mode, from, to, isCut);
-        else if (!isCut) expect(arrivals(seen, 'during', from, to), `${from} to ${to}`).not.toEqual([]);
+        else if (!isCut)
+          expect(receivedMessages(seen, 'during', from, to), `${from} to ${to}`).not.toEqual([]);
       }
     },
     after(seen) {
@@ -39,7 +40,7 @@ function partitionRow(mode: CutMode, direction: Direction): Row {
         // Each node sends a message on every heartbeat. Mode `stall` delivers the first messages of the cut after
         // healing; mode `discard` never delivers them.
         const [first, , third] = seen.during(from, 'beat').map(({ began }) => began);
-        const early = arrivals(seen, 'since', from, to).filter(
+        const early = receivedMessages(seen, 'since', from, to).filter(
           ({ began }) => began >= first! && began < third!,
         );
         expect(early.length > 0, `messages that ${from} sent during the cut arrive`).toBe(mode === 'stall');
@@ -91,7 +92,7 @@ function clientPartitionRow(mode: CutMode, direction: Direction): Row {
       const refusals = completions.filter(({ error }) => error === 'not-sent');
       if (mode === 'reset') expect([...resets, ...refusals], JSON.stringify(completions)).not.toEqual([]);
       else expect(resets).toEqual([]);
-      expect(arrivals(seen, 'during', 'n1', 'n2')).not.toEqual([]);
+      expect(receivedMessages(seen, 'during', 'n1', 'n2')).not.toEqual([]);
     },
   };
 }
@@ -100,12 +101,14 @@ const delayRow: Row = {
   name: 'delay',
   entry: { fault: 'delay', delay: `${DELAY_MS}ms` },
   during(seen) {
-    expectAtLeast(observedDurations(arrivals(seen, 'during', 'n1', 'n2')), DELAY_MS - 1);
+    expectAtLeast(observedDurations(receivedMessages(seen, 'during', 'n1', 'n2')), DELAY_MS - 1);
     if (seen.host.runs === 'programs')
       expectAtLeast(observedDurations(seen.during('n1', 'dial', 'n2')), 2 * DELAY_MS - 2);
   },
   after: (seen) =>
-    expect(Math.min(...observedDurations(arrivals(seen, 'after', 'n1', 'n2')))).toBeLessThan(DELAY_MS - 1),
+    expect(Math.min(...observedDurations(receivedMessages(seen, 'after', 'n1', 'n2')))).toBeLessThan(
+      DELAY_MS - 1,
+    ),
 };
 
 /** Returns the send times of the messages or datagrams that n2 received from n1, in order of arrival. */

@@ -38,13 +38,13 @@ export function checkDuring({ stops, during }: Pick<Row, 'stops' | 'during'>, se
 export function checkAfter({ after }: Row, seen: ProbeObservations): void {
   for (const to of NODES)
     for (const from of NODES.filter((node) => node !== to))
-      expect(arrivals(seen, 'after', from, to), `${from} reaches ${to} again`).not.toEqual([]);
+      expect(receivedMessages(seen, 'after', from, to), `${from} reaches ${to} again`).not.toEqual([]);
   expect(seen.after('n1', 'put'), 'clients reach n1 again').not.toEqual([]);
   after?.(seen);
 }
 
 /** Returns what `to` received from `from`: lines on a TCP stream for programs, and messages for other systems. */
-export function arrivals(
+export function receivedMessages(
   seen: ProbeObservations,
   when: 'during' | 'since' | 'after',
   from: string,

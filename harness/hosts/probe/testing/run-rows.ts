@@ -9,7 +9,14 @@ import type { NemesisEntry } from '../../../../nemesis/faults.ts';
 import type { RunHandle } from '../../../runner/live.ts';
 import { hosts, type HostName } from '../../registry.ts';
 import { ProbeRun, type Observation } from './probe-run.ts';
-import { arrivals, checkAfter, checkDuring, observedDurations, type FaultEntry, type Row } from './row.ts';
+import {
+  receivedMessages,
+  checkAfter,
+  checkDuring,
+  observedDurations,
+  type FaultEntry,
+  type Row,
+} from './row.ts';
 import { observationsInWindow, type ProbeObservations, type FaultWindow } from './seen.ts';
 
 const MAX_ROUNDS = 10;
@@ -17,9 +24,9 @@ const MAX_ROUNDS = 10;
 const VIRTUAL_ROUNDS = 3;
 const POLL_OPTIONS = { timeout: 60_000, interval: 200 };
 /** Virtual time in ms: the duration of each fault, and of the pause after it. */
-const SLOT_MS = 1500;
+const FAULT_DURATION_MS = 1500;
 const PREPARATION_MS = 100;
-const OPEN_WINDOW = { stopping: Infinity, stopped: Infinity, next: Infinity };
+const UNBOUNDED_WINDOW = { stopping: Infinity, stopped: Infinity, next: Infinity };
 
 export interface TableRun {
   /** The error of each row that failed. */
@@ -94,7 +101,7 @@ async function runInRealTime(probe: ProbeRun, rows: readonly Row[]): Promise<Tab
     await vi.waitUntil(() => handle.startFault(resolved(entry)), POLL_OPTIONS);
     const { op: start, at: started } = await nextStep();
     expect(start).toMatchObject({ type: 'ok' });
-    const active: FaultWindow = { ...OPEN_WINDOW, requested, started, ops: [start.index, Infinity] };
+    const active: FaultWindow = { ...UNBOUNDED_WINDOW, requested, started, ops: [start.index, Infinity] };
     const failure =
       check &&
       (await until(active, check).then(
@@ -116,7 +123,7 @@ async function runInRealTime(probe: ProbeRun, rows: readonly Row[]): Promise<Tab
     ]);
     const started = monotonicMs();
     const control = await until(
-      { ...OPEN_WINDOW, requested: started, started, ops: [0, Infinity] },
+      { ...UNBOUNDED_WINDOW, requested: started, started, ops: [0, Infinity] },
       checkControl,
     );
     const errors = new Map<Row, unknown>();
@@ -140,16 +147,16 @@ async function runInRealTime(probe: ProbeRun, rows: readonly Row[]): Promise<Tab
  */
 function checkControl(seen: ProbeObservations): void {
   checkDuring({ during: () => expect(seen.completions.some(({ type }) => type === 'ok')).toBe(true) }, seen);
-  expect(arrivals(seen, 'during', 'n1', 'n2')).not.toEqual([]);
+  expect(receivedMessages(seen, 'during', 'n1', 'n2')).not.toEqual([]);
   // On a busy machine, everything may be slow for a while.
   const syncs = seen.during('n1', 'sync');
-  for (const timed of [arrivals(seen, 'during', 'n1', 'n2'), ...(syncs.length > 0 ? [syncs] : [])])
+  for (const timed of [receivedMessages(seen, 'during', 'n1', 'n2'), ...(syncs.length > 0 ? [syncs] : [])])
     expect(Math.min(...observedDurations(timed))).toBeLessThan(70);
 }
 
 async function runInVirtualTime(probe: ProbeRun, rows: readonly Row[]): Promise<TableRun> {
   const nemesis: object[] = [];
-  let time = SLOT_MS;
+  let time = FAULT_DURATION_MS;
   /** Returns the lane of the entry. */
   const schedule = (entry: FaultEntry, duration: number): number => {
     nemesis.push({ ...entry, after: `${time}ms`, for: `${duration}ms`, every: '60m' });
@@ -159,7 +166,7 @@ async function runInVirtualTime(probe: ProbeRun, rows: readonly Row[]): Promise<
   const rounds = rows.map(({ prepare, entry, once }) =>
     Array.from({ length: once ? VIRTUAL_ROUNDS : 1 }, () => {
       if (prepare !== undefined) schedule(prepare, PREPARATION_MS);
-      return schedule(entry, SLOT_MS);
+      return schedule(entry, FAULT_DURATION_MS);
     }),
   );
   const plan = await probe.plan({ nemesis, time: `${time}ms` });

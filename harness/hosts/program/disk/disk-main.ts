@@ -41,7 +41,7 @@ const { ready, refuse } = serveHost<DiskCalls>({
   powerOff(loses, seed) {
     diskHealth.setPower(false);
     gate.releaseAll(true);
-    return summarizeDataLoss(loses, files.losePower(loses, seed), !requests.seesSyncfs);
+    return summarizeDataLoss(loses, files.losePower(loses, seed), !requests.isSyncfsIntercepted);
   },
   failWaitingSyncs() {
     gate.releaseAll(true);
@@ -49,7 +49,7 @@ const { ready, refuse } = serveHost<DiskCalls>({
   },
   powerOn() {
     files.refresh();
-    requests.seesSyncfs = false;
+    requests.isSyncfsIntercepted = false;
     diskHealth.setPower(true);
   },
   watch: (id, moment) => gate.watch(id, moment),

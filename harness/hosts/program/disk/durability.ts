@@ -34,12 +34,12 @@ export class Durability {
   markUnsynced(inode: Inode): UndoLog | undefined {
     if (inode.isRemoved && !this.names.mayRestore(inode)) return undefined;
     this.#unsyncedInodes.add(inode);
-    return inode.undo;
+    return inode.undoLog;
   }
 
   /** Drops the undo log of a file that no power loss can bring back. */
   discard(inode: Inode): void {
-    inode.undo.clear();
+    inode.undoLog.clear();
     this.#unsyncedInodes.delete(inode);
   }
 
@@ -54,7 +54,7 @@ export class Durability {
 
   syncAll(): CommitSync {
     const inodes = [...this.#unsyncedInodes];
-    return this.#sync(inodes, [...inodes.map(({ undo }) => undo.sync()), this.names.sync('all')]);
+    return this.#sync(inodes, [...inodes.map(({ undoLog: undo }) => undo.sync()), this.names.sync('all')]);
   }
 
   /** Simulates a power loss, and returns what it undid. */
@@ -62,14 +62,14 @@ export class Durability {
     const inodes = this.#inodes;
     const random = randomStream(seed, 'power-loss');
     const survivors = survivingPageSelector(loses, random);
-    const { earliest, latest, undo } = this.names.chooseLoss(loses, random);
+    const { earliestPosition: earliest, latest, undo } = this.names.chooseLoss(loses, random);
     const cut =
       loses === 'unsynced' || earliest === latest ? earliest : earliest + random.int(latest - earliest + 1);
     const lost = [...this.#unsyncedInodes]
       .filter((inode) => inodes.isReachable(inode))
       .map((inode) => ({
         inode,
-        bytes: inodes.withFile(inode, (file) => inode.undo.undo(file, cut, survivors)),
+        bytes: inodes.withFile(inode, (file) => inode.undoLog.undo(file, cut, survivors)),
       }));
     for (const inode of this.#unsyncedInodes) this.discard(inode);
     const names = undo();
@@ -86,7 +86,7 @@ export class Durability {
     return () => {
       this.#journal.commit(position);
       for (const commit of commits) commit();
-      for (const inode of inodes) if (inode.undo.isEmpty) this.#unsyncedInodes.delete(inode);
+      for (const inode of inodes) if (inode.undoLog.isEmpty) this.#unsyncedInodes.delete(inode);
     };
   }
 }

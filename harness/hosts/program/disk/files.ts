@@ -138,13 +138,16 @@ export class Files {
 
   /** Whether the file of `handle`, or by default every file, is durable. */
   isSynced(handle?: number): boolean {
-    return handle === undefined ? this.#durability.isSynced : this.#inodeOfHandle(handle).undo.isEmpty;
+    return handle === undefined ? this.#durability.isSynced : this.#inodeOfHandle(handle).undoLog.isEmpty;
   }
 
   /** Starts a sync of a file, or of the pages that `range` touches. */
   sync(handle: number, range?: Range): CommitSync {
     const inode = this.#inodeOfHandle(handle);
-    return this.#durability.syncFile(inode, range ? inode.undo.syncRange(handle, range) : inode.undo.sync());
+    return this.#durability.syncFile(
+      inode,
+      range ? inode.undoLog.syncRange(handle, range) : inode.undoLog.sync(),
+    );
   }
 
   syncFolder(id: number): CommitSync {

@@ -8,7 +8,7 @@ import type { FileOperation, Moment } from '../../../../nemesis/moments/moment.t
 import { REAL_TIME, type DiskTime } from './time.ts';
 
 /** Longest hold in ms. Prevents a deadlock if starting the fault needs the disk. */
-const HOLD_LIMIT = 10_000;
+const MAX_HOLD_MS = 10_000;
 
 interface PendingWatch {
   readonly matcher: MomentMatcher;
@@ -21,10 +21,10 @@ type Continuation = (isCancelled: boolean) => void;
 export class OperationGate {
   readonly #watches = new Map<number, PendingWatch>();
   /** The ids of the watches whose moment was reached. All requests wait while this set is not empty. */
-  readonly #holders = new Set<number>();
+  readonly #holdingWatchIds = new Set<number>();
   #queue: Continuation[] = [];
   readonly #time: DiskTime;
-  #cancelLimit: (() => void) | undefined;
+  #cancelHoldTimeout: (() => void) | undefined;
   #tracer = new FileTracer();
   #traceStartTime: number;
 
@@ -38,7 +38,7 @@ export class OperationGate {
   }
 
   get isHolding(): boolean {
-    return this.#holders.size > 0;
+    return this.#holdingWatchIds.size > 0;
   }
 
   restartTrace(): void {
@@ -60,13 +60,13 @@ export class OperationGate {
   release(id: number): void {
     this.#watches.get(id)?.resolve(null);
     this.#watches.delete(id);
-    if (this.#holders.delete(id) && !this.isHolding) this.releaseAll(false);
+    if (this.#holdingWatchIds.delete(id) && !this.isHolding) this.releaseAll(false);
   }
 
   /** Lets all held requests continue. If the program was killed, an operation that has not started yet is cancelled. */
   releaseAll(isKilled: boolean): void {
-    this.#cancelLimit?.();
-    this.#holders.clear();
+    this.#cancelHoldTimeout?.();
+    this.#holdingWatchIds.clear();
     const queue = this.#queue;
     this.#queue = [];
     for (const proceed of queue) proceed(isKilled);
@@ -84,11 +84,11 @@ export class OperationGate {
     if (reached.length === 0) return proceed(false);
     for (const [id, { resolve }] of reached) {
       this.#watches.delete(id);
-      this.#holders.add(id);
+      this.#holdingWatchIds.add(id);
       resolve(operation);
     }
     this.#queue.push(proceed);
-    this.#cancelLimit?.();
-    this.#cancelLimit = this.#time.after(HOLD_LIMIT, () => this.releaseAll(false));
+    this.#cancelHoldTimeout?.();
+    this.#cancelHoldTimeout = this.#time.after(MAX_HOLD_MS, () => this.releaseAll(false));
   }
 }

@@ -18,7 +18,7 @@ export interface Inode {
   isRemoved: boolean;
   /** Open descriptors of the backing file. */
   readonly open: Set<number>;
-  readonly undo: UndoLog;
+  readonly undoLog: UndoLog;
   /** Type bits of the mode, for sockets and FIFOs, which are backed by an empty regular file. */
   type?: bigint;
 }
@@ -140,7 +140,7 @@ export class Inodes {
       names: [],
       isRemoved: false,
       open: new Set(),
-      undo: new UndoLog(this.#journal),
+      undoLog: new UndoLog(this.#journal),
     };
     this.#byId.set(inode.id, inode);
     this.#byBackingInode.set(backing, inode);

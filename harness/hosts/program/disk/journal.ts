@@ -6,7 +6,7 @@ export class Journal {
   /** The position that the next change gets. */
   nextPosition = 0;
   /** Changes at lower positions are durable. */
-  committed = 0;
+  committedPosition = 0;
 
   /** Returns the position of a new change. */
   add(): number {
@@ -15,6 +15,6 @@ export class Journal {
 
   /** Makes the changes before `position` durable. A file system may do that at any time. */
   commit(position = this.nextPosition): void {
-    this.committed = Math.max(this.committed, position);
+    this.committedPosition = Math.max(this.committedPosition, position);
   }
 }

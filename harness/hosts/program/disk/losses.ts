@@ -4,7 +4,7 @@ import type { Random } from '../../../../nemesis/random.ts';
 import type { SelectSurvivingPages } from './undo-log.ts';
 
 /** How many files and names the history lists for one power loss. */
-const MAX_LISTED = 10;
+const MAX_LISTED_LOSSES = 10;
 
 export interface UndoneChanges {
   readonly files: DataLoss['files'];
@@ -25,10 +25,10 @@ export function summarizeDataLoss(
   return {
     loses,
     bytes: files.reduce((sum, { bytes }) => sum + bytes, 0),
-    files: files.toSorted((a, b) => b.bytes - a.bytes).slice(0, MAX_LISTED),
-    names: names.slice(0, MAX_LISTED),
-    ...(files.length > MAX_LISTED && { moreFiles: files.length - MAX_LISTED }),
-    ...(names.length > MAX_LISTED && { moreNames: names.length - MAX_LISTED }),
+    files: files.toSorted((a, b) => b.bytes - a.bytes).slice(0, MAX_LISTED_LOSSES),
+    names: names.slice(0, MAX_LISTED_LOSSES),
+    ...(files.length > MAX_LISTED_LOSSES && { moreFiles: files.length - MAX_LISTED_LOSSES }),
+    ...(names.length > MAX_LISTED_LOSSES && { moreNames: names.length - MAX_LISTED_LOSSES }),
     ...(missesSyncfs && { missesSyncfs }),
   };
 }

@@ -44,7 +44,7 @@ export interface PendingRemoval {
 interface NameChange {
   readonly position: number;
   /** The position after the previous change to a name. */
-  readonly afterPrevious: number;
+  readonly positionAfterPrevious: number;
   readonly description: string;
   /** A sync of any of these folders makes the change durable. */
   readonly folders: readonly Inode[];
@@ -55,7 +55,7 @@ interface NameChange {
 /** The names that one power loss undoes. */
 interface NameLoss {
   /** The positions between which the journal must be cut, so that sizes agree with the names. */
-  readonly earliest: number;
+  readonly earliestPosition: number;
   readonly latest: number;
   /** Returns the descriptions of the changes, newest first. */
   undo(): readonly string[];
@@ -169,14 +169,14 @@ export class NameLog {
 
   /** If `loses` concerns names, chooses a random number of the last pending changes, at least one. */
   chooseLoss(loses: Losses, random: Random): NameLoss {
-    const { committed, nextPosition } = this.#journal;
+    const { committedPosition: committed, nextPosition } = this.#journal;
     const pending = this.#changes.filter(
       ({ position }) => loses === 'folders' || (loses === 'names' && position >= committed),
     );
     const lost = pending.length === 0 ? [] : pending.slice(random.int(pending.length));
     const [first] = lost;
     return {
-      earliest: Math.max(committed, first?.afterPrevious ?? this.#positionAfterLastChange),
+      earliestPosition: Math.max(committed, first?.positionAfterPrevious ?? this.#positionAfterLastChange),
       // With `folders`, names are not ordered with other changes.
       latest: loses === 'names' ? (first?.position ?? nextPosition) : nextPosition,
       undo: () =>
@@ -203,7 +203,7 @@ export class NameLog {
     const position = this.#journal.add();
     this.#changes.push({
       position,
-      afterPrevious: this.#positionAfterLastChange,
+      positionAfterPrevious: this.#positionAfterLastChange,
       description,
       folders,
       removal,

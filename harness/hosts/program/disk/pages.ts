@@ -5,7 +5,7 @@ import { dataRanges } from './native.ts';
 export const PAGE = 4096;
 export const ZERO_PAGE = Buffer.alloc(PAGE);
 /** Reading a range up to this size costs less than searching it for holes. */
-const SMALL_RANGE = 16 * PAGE;
+const SMALL_RANGE_BYTES = 16 * PAGE;
 
 /** Contents by page number. All pages of zeros share `ZERO_PAGE`, and no buffer is ever changed. */
 export type Pages = Map<number, Buffer>;
@@ -35,7 +35,9 @@ export function readPage(file: number, page: number): Buffer {
 /** Returns the pages of a range that are not all zeros. A large hole costs neither time nor memory. */
 export function dataPages(file: number, { from, to }: Range): Pages {
   const pages: Pages = new Map();
-  for (const [start, end] of to - from > SMALL_RANGE ? dataRanges(file, from, to) : [[from, to] as const]) {
+  for (const [start, end] of to - from > SMALL_RANGE_BYTES
+    ? dataRanges(file, from, to)
+    : [[from, to] as const]) {
     for (const page of pagesInRange({ from: start, to: end })) {
       const bytes = readPage(file, page);
       if (bytes !== ZERO_PAGE) pages.set(page, bytes);

@@ -121,7 +121,7 @@ export function encodeReply(
 }
 
 /** Attribute cache timeout in seconds. Long, because attributes change only through this file system's requests. */
-const ATTRIBUTES_VALID = 3600;
+const ATTRIBUTE_CACHE_SECONDS = 3600;
 
 /** Encodes the `init` reply: no write-back cache, and large writes in one request. */
 export function initReply(body: RequestBody): Buffer {
@@ -154,7 +154,7 @@ function encodeAttributes(id: number, stat: BigIntStats): Buffer {
 
 export function attributesReply(id: number, stat: BigIntStats): Buffer {
   const out = Buffer.alloc(16);
-  out.writeBigUInt64LE(BigInt(ATTRIBUTES_VALID), 0);
+  out.writeBigUInt64LE(BigInt(ATTRIBUTE_CACHE_SECONDS), 0);
   return Buffer.concat([out, encodeAttributes(id, stat)]);
 }
 
@@ -162,7 +162,7 @@ export function attributesReply(id: number, stat: BigIntStats): Buffer {
 export function entryReply(id: number, stat: BigIntStats): Buffer {
   const out = Buffer.alloc(40);
   out.writeBigUInt64LE(BigInt(id), 0);
-  out.writeBigUInt64LE(BigInt(ATTRIBUTES_VALID), 24);
+  out.writeBigUInt64LE(BigInt(ATTRIBUTE_CACHE_SECONDS), 24);
   return Buffer.concat([out, encodeAttributes(id, stat)]);
 }
 

@@ -34,7 +34,7 @@ const KEEP_SIZE = 1;
 const PUNCH_HOLE = 2;
 const NO_REPLACE = 1;
 /** A `fuse_ioctl_out` with result 0. */
-const IOCTL_DONE = new Uint8Array(16);
+const IOCTL_SUCCESS_REPLY = new Uint8Array(16);
 /** Mask of the access mode in open flags. */
 const ACCESS_MODE_MASK = constants.O_WRONLY | constants.O_RDWR;
 
@@ -48,7 +48,7 @@ export class Requests {
   readonly #folders = new Map<number, readonly DirectoryEntry[]>();
   #nextFolder = 1;
   /** Whether the running program's `sync` and `syncfs` calls reach the disk (`sync-filter.ts`). */
-  seesSyncfs = false;
+  isSyncfsIntercepted = false;
 
   constructor(parts: {
     files: Files;
@@ -105,7 +105,7 @@ export class Requests {
       if (op === OPCODES.fsync) sync(files.isSynced(body.u64(0)), files.sync(body.u64(0)));
       else if (op === OPCODES.fsyncdir) sync(true, files.syncFolder(node));
       else if (op === OPCODES.ioctl && body.u32(12) === IOCTL_SYNC_ALL)
-        sync(files.isSynced(), files.syncAll(), IOCTL_DONE);
+        sync(files.isSynced(), files.syncAll(), IOCTL_SUCCESS_REPLY);
       else succeed(this.#handleRequest(request));
     } catch (error) {
       fail(error);
@@ -182,8 +182,8 @@ export class Requests {
         return undefined;
       case OPCODES.ioctl:
         if (body.u32(12) !== IOCTL_FILTERED) throwErrno('ENOTTY');
-        this.seesSyncfs = true;
-        return IOCTL_DONE;
+        this.isSyncfsIntercepted = true;
+        return IOCTL_SUCCESS_REPLY;
       case OPCODES.destroy:
         return undefined;
       default:

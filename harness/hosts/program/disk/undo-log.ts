@@ -40,7 +40,7 @@ interface WriteEpoch {
   /** The file's size if the epoch's changes are kept and its writes are undone. Undefined if none set the size. */
   newSize: number | undefined;
   /** The ranges that its changes removed, which also discards earlier writes to them. */
-  erased: readonly Range[];
+  erasedRanges: readonly Range[];
   /** The contents of the written pages if they are undone. */
   readonly pages: Pages;
   /** The size before the first append at each position of the journal. A new size follows all earlier changes. */
@@ -71,7 +71,7 @@ export class UndoLog {
     for (const page of pagesInRange(range))
       if (!epoch.pages.has(page))
         epoch.pages.set(page, page * PAGE < size ? readPage(file, page) : ZERO_PAGE);
-    const { nextPosition: position, committed } = this.#journal;
+    const { nextPosition: position, committedPosition: committed } = this.#journal;
     if (range.to <= size || epoch.appends.at(-1)?.position === position) return;
     while (epoch.appends.length > 0 && epoch.appends[0]!.position <= committed) epoch.appends.shift();
     epoch.appends.push({ position, size });
@@ -147,7 +147,7 @@ export class UndoLog {
     const removed = dataPages(file, { from: erased.from, to: Math.min(erased.to, before) });
     return () => {
       const epoch = this.#beginEpoch(before, { position: this.#journal.add(), removed });
-      [epoch.newSize, epoch.erased] = [size, [erased]];
+      [epoch.newSize, epoch.erasedRanges] = [size, [erased]];
       this.#compact();
     };
   }
@@ -160,13 +160,13 @@ export class UndoLog {
     const epochs: WriteEpoch[] = [];
     for (const epoch of this.#epochs) {
       const previous = epochs.at(-1);
-      const isCommitted = epoch.change !== undefined && epoch.change.position < journal.committed;
+      const isCommitted = epoch.change !== undefined && epoch.change.position < journal.committedPosition;
       if (isCommitted) epoch.change.removed.clear();
       if (isCommitted && previous?.isClosed === false) mergeEpochs([previous, epoch]);
       else epochs.push(epoch);
     }
     this.#epochs = epochs;
-    epochs[0]!.erased = [];
+    epochs[0]!.erasedRanges = [];
   }
 
   #beginEpoch(size: number, change?: SizeChange): WriteEpoch {
@@ -175,7 +175,7 @@ export class UndoLog {
       sizeBefore: size,
       change,
       newSize: undefined,
-      erased: [],
+      erasedRanges: [],
       pages: new Map(),
       appends: [],
       isClosed: false,
@@ -197,9 +197,9 @@ const durableSize = ({ newSize, sizeBefore }: WriteEpoch): number => newSize ?? 
 /** Joins epochs into the first one. All their changes count as durable. */
 function mergeEpochs([first, ...rest]: readonly WriteEpoch[]): WriteEpoch | undefined {
   if (first === undefined) return undefined;
-  for (const { newSize, erased, pages, appends, isClosed } of rest) {
+  for (const { newSize, erasedRanges: erased, pages, appends, isClosed } of rest) {
     for (const range of erased) eraseRange(first.pages, range);
-    first.erased = [...first.erased, ...erased];
+    first.erasedRanges = [...first.erasedRanges, ...erased];
     first.newSize = newSize ?? first.newSize;
     for (const [page, bytes] of pages) if (!first.pages.has(page)) first.pages.set(page, bytes);
     first.appends = erased.length === 0 ? [...first.appends, ...appends] : appends;

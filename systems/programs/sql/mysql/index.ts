@@ -2,7 +2,7 @@
 import { connect as connectTo, type Socket } from 'node:net';
 import type { Address } from '../../../program.ts';
 import { requireFromProject } from '../../wire/project-module.ts';
-import type { Connection, Dialect, Login, NoEffect, Row } from '../dialect.ts';
+import type { Connection, Dialect, Login, NoEffectOutcome, Row } from '../dialect.ts';
 import { catalogue } from './catalogue.ts';
 
 interface MysqlConnection {
@@ -27,7 +27,7 @@ const mysql2 = (): Mysql =>
  * ER_LOCK_DEADLOCK counts only before the commit: `certify_commit` in Galera's wsrep-lib also reports it if the
  * connection to the group fails.
  */
-const NO_EFFECT: { readonly [code: string]: NoEffect['kind'] } = {
+const NO_EFFECT_ERRORS: { readonly [code: string]: NoEffectOutcome['kind'] } = {
   ER_LOCK_WAIT_TIMEOUT: 'declined',
   ER_DUP_ENTRY: 'declined',
   ER_OPTION_PREVENTS_STATEMENT: 'refused', // the node is read-only
@@ -58,13 +58,13 @@ export const mysql: Dialect = {
     return !['0', 'OFF'].includes(String(rows?.[0]?.['standby']));
   },
   codeOf,
-  noEffect(error, wasCommitSent) {
+  noEffectOutcome(error, wasCommitSent) {
     const code = codeOf(error) ?? '';
     if (code === 'ER_LOCK_DEADLOCK' && !wasCommitSent) return { kind: 'declined', error: code };
-    return Object.hasOwn(NO_EFFECT, code) ? { kind: NO_EFFECT[code]!, error: code } : undefined;
+    return Object.hasOwn(NO_EFFECT_ERRORS, code) ? { kind: NO_EFFECT_ERRORS[code]!, error: code } : undefined;
   },
   isDuplicate: (error) => codeOf(error) === 'ER_DUP_ENTRY',
-  conflicts: ['ER_LOCK_DEADLOCK', 'ER_LOCK_WAIT_TIMEOUT', 'ER_CHECKREAD'],
+  conflictErrorCodes: ['ER_LOCK_DEADLOCK', 'ER_LOCK_WAIT_TIMEOUT', 'ER_CHECKREAD'],
 };
 
 /** Selects no database, because a server that Faultline has not set up may lack the default one. */
@@ -110,8 +110,8 @@ async function connect(
     // The client library's own `destroy` would leave a pending query unsettled.
     close: () => void socket?.destroy(new Error('connection closed')),
     onClose: (listener) => connection.on('error', listener),
-    isWaiting: `select 1 from information_schema.innodb_trx where trx_state = 'LOCK WAIT' and trx_mysql_thread_id = ${connection.threadId}`,
-    isPresent: `select 1 from information_schema.processlist where id = ${connection.threadId}`,
+    isWaitingSql: `select 1 from information_schema.innodb_trx where trx_state = 'LOCK WAIT' and trx_mysql_thread_id = ${connection.threadId}`,
+    sessionExistsSql: `select 1 from information_schema.processlist where id = ${connection.threadId}`,
     cancel: `kill query ${connection.threadId}`,
   };
 }

@@ -91,16 +91,16 @@ export function writeForms(next: string): readonly Form[] {
   ];
 }
 
-const INTO_MEMBERS = 'into members{table} (grp, id)';
+const INTO_MEMBERS_CLAUSE = 'into members{table} (grp, id)';
 const SELECT_GROUP = 'select id from members{table} where grp = {key}';
 const GROUP_INDEX = { schema: ['create index by_group on members{table} (grp, id)'] };
 
 export const INSERT_FORMS = [
-  form('insert', `insert ${INTO_MEMBERS} values ({key}, {value})`),
-  form('replace-row', `replace ${INTO_MEMBERS} values ({key}, {value})`),
-  form('insert-in-savepoint', { savepoint: `insert ignore ${INTO_MEMBERS} values ({key}, {value})` }),
+  form('insert', `insert ${INTO_MEMBERS_CLAUSE} values ({key}, {value})`),
+  form('replace-row', `replace ${INTO_MEMBERS_CLAUSE} values ({key}, {value})`),
+  form('insert-in-savepoint', { savepoint: `insert ignore ${INTO_MEMBERS_CLAUSE} values ({key}, {value})` }),
   form('move-into-group', [
-    { always: `insert ${INTO_MEMBERS} values ({key} + 1000000000, {value})` },
+    { always: `insert ${INTO_MEMBERS_CLAUSE} values ({key} + 1000000000, {value})` },
     'update members{table} set grp = {key} where grp = {key} + 1000000000 and id = {value}',
   ]),
 ];

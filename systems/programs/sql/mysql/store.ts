@@ -11,7 +11,7 @@ export const STORE_SCHEMA = [
 ];
 
 /** The operations whose statements need RETURNING, which only MariaDB has. */
-export const NEED_RETURNING = ['enqueue', 'dequeue', 'generate'];
+export const OPERATIONS_NEEDING_RETURNING = ['enqueue', 'dequeue', 'generate'];
 
 const ADD_ON_CONFLICT = 'on duplicate key update v = v + values(v)';
 

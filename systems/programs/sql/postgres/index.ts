@@ -3,7 +3,7 @@ import type { EventEmitter } from 'node:events';
 import { Socket } from 'node:net';
 import type { Address } from '../../../program.ts';
 import { requireFromProject } from '../../wire/project-module.ts';
-import type { Connection, Dialect, Login, NoEffect, Row } from '../dialect.ts';
+import type { Connection, Dialect, Login, NoEffectOutcome, Row } from '../dialect.ts';
 import { catalogue } from './catalogue.ts';
 
 interface PgResult {
@@ -40,7 +40,7 @@ const loadPg = (): PgLibrary =>
  * and `PreCommit_CheckForSerializationFailure` precede `HOLD_INTERRUPTS` and `RecordTransactionCommit`. Other errors can
  * come from the cleanup that follows, when it is "too late to abort the transaction".
  */
-const NO_EFFECT: { readonly [state: string]: NoEffect['kind'] } = {
+const NO_EFFECT_ERRORS: { readonly [state: string]: NoEffectOutcome['kind'] } = {
   '40001': 'declined', // serialization_failure
   '40P01': 'declined', // deadlock_detected
   '23505': 'declined', // unique_violation
@@ -76,12 +76,12 @@ export const postgres: Dialect = {
     }
   },
   codeOf,
-  noEffect(error) {
+  noEffectOutcome(error) {
     const code = codeOf(error) ?? '';
-    return Object.hasOwn(NO_EFFECT, code) ? { kind: NO_EFFECT[code]!, error: code } : undefined;
+    return Object.hasOwn(NO_EFFECT_ERRORS, code) ? { kind: NO_EFFECT_ERRORS[code]!, error: code } : undefined;
   },
   isDuplicate: (error) => codeOf(error) === '23505',
-  conflicts: ['40001', '40P01', '55P03'],
+  conflictErrorCodes: ['40001', '40P01', '55P03'],
 };
 
 async function connect(
@@ -124,8 +124,8 @@ async function connect(
     },
     close: () => client.connection.stream.destroy(),
     onClose: (listener) => client.on('end', listener),
-    isWaiting: `select 1 from pg_locks where not granted and pid = ${client.processID}`,
-    isPresent: `select 1 from pg_stat_activity where pid = ${client.processID}`,
+    isWaitingSql: `select 1 from pg_locks where not granted and pid = ${client.processID}`,
+    sessionExistsSql: `select 1 from pg_stat_activity where pid = ${client.processID}`,
     cancel: `select pg_cancel_backend(${client.processID})`,
   };
 }

@@ -11,7 +11,7 @@ export interface ClientChoice {
   /** The services that clients talk to. */
   readonly to: readonly Service[];
   /** Whether clients may talk to only one replica of the service. */
-  readonly isSingle?: boolean;
+  readonly usesSingleReplica?: boolean;
   /** Whether the client finds a leader among `to`, so that faults can target it. */
   readonly hasLeader?: boolean;
   /** Further fields of `system.client`. Undefined values are omitted. */

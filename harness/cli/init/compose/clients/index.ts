@@ -86,7 +86,7 @@ const mongodbClient: ClientChooser = (members, all) => {
   return {
     name: 'mongodb',
     to,
-    isSingle: routers.length === 0 && set === undefined,
+    usesSingleReplica: routers.length === 0 && set === undefined,
     hasLeader: routers.length === 0,
     client: { port },
     // Weaker concerns allow stale reads and lost writes.
@@ -159,7 +159,13 @@ const seaweedfsClient: ClientChooser = (members) => {
   const isFiler = commandWordsOf(to[0]!).includes('filer');
   const { port, guess } = portsFor(to.slice(0, 1), 8888, isFiler ? 'port' : 'filer.port');
   // Filers with separate stores exchange their changes asynchronously.
-  return { name: 'seaweedfs', to: to.slice(0, 1), isSingle: true, client: { port }, guesses: [guess] };
+  return {
+    name: 'seaweedfs',
+    to: to.slice(0, 1),
+    usesSingleReplica: true,
+    client: { port },
+    guesses: [guess],
+  };
 };
 
 const CLIENT_CHOOSERS: { readonly [product in ProductName]?: ClientChooser } = {

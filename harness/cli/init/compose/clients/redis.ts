@@ -47,7 +47,7 @@ export const redisClient: ClientChooser = (members, all) => {
   if (sentinels.length > 0) return sentinelClient(servers, sentinels);
   const { primary, guess } = primaryOf(servers, isReplica);
   const base = connectionTo([primary]);
-  return { ...base, name: 'redis', isSingle: true, guesses: [guess, ...base.guesses] };
+  return { ...base, name: 'redis', usesSingleReplica: true, guesses: [guess, ...base.guesses] };
 };
 
 function sentinelClient(servers: readonly Service[], sentinels: readonly Service[]): ClientChoice {

@@ -75,7 +75,7 @@ export const postgresClient: ClientChooser = (members) => {
   return {
     ...primarySearchClient('postgres', to),
     ...(manager && { title: `PostgreSQL with ${manager}`, notes: [FAILOVER_NOTE] }),
-    isSingle: manager === undefined,
+    usesSingleReplica: manager === undefined,
     // In Bitnami's image, a user other than `postgres` may create tables only in its own database.
     client: {
       ...primarySearchClient('postgres', to).client,
@@ -115,7 +115,7 @@ export const mysqlClient: ClientChooser = (members, all) => {
   return {
     ...base,
     ...(isGroup && { title: 'MySQL Group Replication' }),
-    isSingle: to !== members,
+    usesSingleReplica: to !== members,
     client: {
       ...('client' in base && base.client),
       port: ports.port,

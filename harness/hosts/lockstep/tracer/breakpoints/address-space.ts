@@ -10,7 +10,7 @@ const SHARED_MAPPING = /^\S+ r.-s \S+ \S+ \d+ +(?! |\/usr\/)/m;
 const DELETED_SUFFIX = ' (deleted)';
 const PAGE_BYTES = 4096;
 /** How many sites are compared to confirm that a file is the one in memory. */
-const SAMPLED_SITES = 8;
+const SITE_SAMPLE_SIZE = 8;
 
 interface Mapping {
   readonly start: number;
@@ -38,7 +38,7 @@ export class AddressSpace {
     this.#processes = [process];
     this.#memoryId = process.memoryId;
     this.#binaries = binaries;
-    this.executable = parent?.executable ?? orEmpty(() => readlinkSync(`/proc/${process.pid}/exe`));
+    this.executable = parent?.executable ?? readOrEmpty(() => readlinkSync(`/proc/${process.pid}/exe`));
     this.program = parent?.program ?? {};
     if (parent === undefined) return;
     this.#sharesMemory = parent.#sharesMemory;
@@ -62,14 +62,14 @@ export class AddressSpace {
   }
 
   /** Call after the process has mapped shared memory. */
-  mappedShared(): void {
+  onSharedMemoryMapped(): void {
     if (this.#sharesMemory === true) return;
     this.#sharesMemory = undefined;
     this.version++;
   }
 
   /** Call after the process has mapped code, which may replace a library that was unloaded. */
-  mappedCode(start: number, end: number): void {
+  onCodeMapped(start: number, end: number): void {
     for (const [key, mapping] of this.#mappings)
       if (mapping.start < end && start < mapping.end) this.#mappings.delete(key);
     this.version++;
@@ -136,8 +136,8 @@ export class AddressSpace {
   }
 
   #isInMemory({ sites: { addresses, bytes } }: Binary, base: number): boolean {
-    return Array.from({ length: SAMPLED_SITES }, (_, index) =>
-      Math.floor((index * addresses.length) / SAMPLED_SITES),
+    return Array.from({ length: SITE_SAMPLE_SIZE }, (_, index) =>
+      Math.floor((index * addresses.length) / SITE_SAMPLE_SIZE),
     ).every(
       (site) =>
         addresses.length === 0 || this.#process.memory.read(base + addresses[site]!, 1)[0] === bytes[site],
@@ -145,12 +145,12 @@ export class AddressSpace {
   }
 
   #readMaps(): string {
-    return orEmpty(() => readFileSync(`/proc/${this.#process.pid}/maps`, 'utf8'));
+    return readOrEmpty(() => readFileSync(`/proc/${this.#process.pid}/maps`, 'utf8'));
   }
 }
 
 /** A process that has made itself not dumpable hides its files in `/proc`. It then gets no breakpoints. */
-function orEmpty(read: () => string): string {
+function readOrEmpty(read: () => string): string {
   try {
     return read();
   } catch {

@@ -125,6 +125,6 @@ const isTrap = (status: number, event: number): boolean =>
 function completeMapping(thread: Thread, space: AddressSpace): void {
   if (thread.position === 'before') thread.finish(thread.execute());
   const start = thread.register(REGISTER.rax);
-  if (thread.syscall === SHMAT || (thread.int(3) & MAP_SHARED) !== 0) space.mappedShared();
-  else if ((thread.int(2) & PROT_EXEC) !== 0 && start > 0) space.mappedCode(start, start + thread.arg(1));
+  if (thread.syscall === SHMAT || (thread.int(3) & MAP_SHARED) !== 0) space.onSharedMemoryMapped();
+  else if ((thread.int(2) & PROT_EXEC) !== 0 && start > 0) space.onCodeMapped(start, start + thread.arg(1));
 }

@@ -2,14 +2,14 @@
 import { errno } from '../kernel/libc.ts';
 import { readLong } from '../kernel/memory.ts';
 import { STAT_SIZE, STATFS_SIZE, STATX_SIZE } from '../world/file-status.ts';
-import { PASS, type Outcome, type Thread } from '../world/thread.ts';
+import { PASS_THROUGH, type Outcome, type Thread } from '../world/thread.ts';
 import { quietHandler, type HandlerTable, type Handler } from './handler.ts';
 import { resolvePath, statusAt, type PathArgument } from './paths.ts';
 
 const AT_SYMLINK_NOFOLLOW = 0x100;
 const [UTIME_NOW, UTIME_OMIT] = [2 ** 30 - 1, 2 ** 30 - 2];
-const PATH = { path: 0 } as const;
-const PATH_AT = { folder: 0, path: 1 } as const;
+const PATH_ARGUMENT = { path: 0 } as const;
+const DIRFD_PATH_ARGUMENTS = { folder: 0, path: 1 } as const;
 
 /** Returns the inode of the file that a call has changed. */
 type ChangedInode = (thread: Thread) => string | undefined;
@@ -23,7 +23,7 @@ const byPath =
 
 const attributeChangeHandler = (subject: ChangedInode): Handler =>
   quietHandler((thread, { fileStatus }) => {
-    if (thread.isDriver) return PASS;
+    if (thread.isDriver) return PASS_THROUGH;
     const result = thread.execute();
     if (result === 0) fileStatus.touch(subject(thread), ['changed']);
     return result;
@@ -39,7 +39,7 @@ const denyOtherUsers = (handler: Handler): Handler =>
 /** `timesAt` is the position of the argument with the two times. Only those of `utimensat` have special values. */
 const setTimesHandler = (subject: ChangedInode, timesAt: number, hasSpecialValues = false): Handler =>
   quietHandler((thread, { fileStatus }) => {
-    if (thread.isDriver) return PASS;
+    if (thread.isDriver) return PASS_THROUGH;
     const result = thread.execute();
     if (result < 0) return result;
     const times = thread.arg(timesAt);
@@ -65,24 +65,24 @@ export const attributeCalls: HandlerTable = {
   'statfs fstatfs': quietHandler((thread, { fileStatus }) =>
     rewriteResult(thread, 1, STATFS_SIZE, (statfs) => fileStatus.normalizeFileSystem(statfs)),
   ),
-  chmod: attributeChangeHandler(byPath(PATH)),
+  chmod: attributeChangeHandler(byPath(PATH_ARGUMENT)),
   fchmod: attributeChangeHandler(byDescriptor),
-  fchmodat: attributeChangeHandler(byPath(PATH_AT)),
-  fchmodat2: attributeChangeHandler(byPath(PATH_AT, (thread) => thread.int(3))),
-  'setxattr removexattr': attributeChangeHandler(byPath(PATH)),
-  'lsetxattr lremovexattr': attributeChangeHandler(byPath(PATH, () => AT_SYMLINK_NOFOLLOW)),
+  fchmodat: attributeChangeHandler(byPath(DIRFD_PATH_ARGUMENTS)),
+  fchmodat2: attributeChangeHandler(byPath(DIRFD_PATH_ARGUMENTS, (thread) => thread.int(3))),
+  'setxattr removexattr': attributeChangeHandler(byPath(PATH_ARGUMENT)),
+  'lsetxattr lremovexattr': attributeChangeHandler(byPath(PATH_ARGUMENT, () => AT_SYMLINK_NOFOLLOW)),
   'fsetxattr fremovexattr': attributeChangeHandler(byDescriptor),
-  chown: denyOtherUsers(attributeChangeHandler(byPath(PATH))),
-  lchown: denyOtherUsers(attributeChangeHandler(byPath(PATH, () => AT_SYMLINK_NOFOLLOW))),
+  chown: denyOtherUsers(attributeChangeHandler(byPath(PATH_ARGUMENT))),
+  lchown: denyOtherUsers(attributeChangeHandler(byPath(PATH_ARGUMENT, () => AT_SYMLINK_NOFOLLOW))),
   fchown: denyOtherUsers(attributeChangeHandler(byDescriptor)),
-  fchownat: denyOtherUsers(attributeChangeHandler(byPath(PATH_AT, (thread) => thread.int(4)))),
+  fchownat: denyOtherUsers(attributeChangeHandler(byPath(DIRFD_PATH_ARGUMENTS, (thread) => thread.int(4)))),
   'setuid setgid setreuid setregid setresuid setresgid': denyOtherUsers(
-    quietHandler((thread) => (process.getuid!() === 0 ? PASS : thread.execute())),
+    quietHandler((thread) => (process.getuid!() === 0 ? PASS_THROUGH : thread.execute())),
   ),
-  'utime utimes': setTimesHandler(byPath(PATH), 1),
-  futimesat: setTimesHandler(byPath(PATH_AT), 2),
+  'utime utimes': setTimesHandler(byPath(PATH_ARGUMENT), 1),
+  futimesat: setTimesHandler(byPath(DIRFD_PATH_ARGUMENTS), 2),
   utimensat: setTimesHandler(
-    byPath(PATH_AT, (thread) => thread.int(3)),
+    byPath(DIRFD_PATH_ARGUMENTS, (thread) => thread.int(3)),
     2,
     true,
   ),
@@ -90,7 +90,7 @@ export const attributeCalls: HandlerTable = {
 
 /** Runs the call and edits the structure that it has written to argument `index`. */
 function rewriteResult(thread: Thread, index: number, size: number, edit: (struct: Buffer) => void): Outcome {
-  if (thread.isDriver) return PASS;
+  if (thread.isDriver) return PASS_THROUGH;
   const result = thread.execute();
   if (result < 0) return result;
   const struct = thread.memory.struct(thread.arg(index), size);

@@ -2,7 +2,7 @@
  * Polls with a timeout of zero. Event loops make a few between two waits, and those are quiet. A longer series is a
  * thread that waits for another one, as in Go's scheduler, so the other threads must run and time must pass.
  */
-import { PASS, type Task, type Thread } from '../world/thread.ts';
+import { PASS_THROUGH, type Task, type Thread } from '../world/thread.ts';
 import type { World } from '../world/world.ts';
 import type { HandlerFunction, Handler } from './handler.ts';
 
@@ -17,10 +17,12 @@ export function pollingHandler(index: number, handle: HandlerFunction): Handler 
     isQuiet: (thread) => thread.int(index) === 0 && consecutivePolls(thread, 0) < YIELDS_FROM,
     handle(thread, world) {
       if (thread.int(index) !== 0) return handle(thread, world);
-      if (thread.isDriver) return PASS;
+      if (thread.isDriver) return PASS_THROUGH;
       const length = consecutivePolls(thread, thread.polls.length >= YIELDS_FROM ? 1 : 0) + 1;
-      thread.polls = { length, turn: thread.turns };
-      return length % SLEEP_INTERVAL === 0 || length >= SLEEPS_FROM ? sleepBetweenPolls(thread, world) : PASS;
+      thread.polls = { length, turn: thread.turnCount };
+      return length % SLEEP_INTERVAL === 0 || length >= SLEEPS_FROM
+        ? sleepBetweenPolls(thread, world)
+        : PASS_THROUGH;
     },
   };
 }
@@ -29,12 +31,12 @@ export function pollingHandler(index: number, handle: HandlerFunction): Handler 
  * Returns the number of polls since the thread last made another call that ended a step. `ownTurns` is 1 if the current
  * poll has ended a step itself.
  */
-function consecutivePolls({ polls, turns }: Thread, ownTurns: number): number {
+function consecutivePolls({ polls, turnCount: turns }: Thread, ownTurns: number): number {
   return turns - polls.turn <= ownTurns ? polls.length : 0;
 }
 
 function* sleepBetweenPolls(thread: Thread, { clock }: World): Task {
   yield { until: clock.now };
-  thread.polls = { ...thread.polls, turn: thread.turns };
-  return PASS;
+  thread.polls = { ...thread.polls, turn: thread.turnCount };
+  return PASS_THROUGH;
 }

@@ -6,10 +6,10 @@ import { sys } from '../kernel/libc.ts';
 import { encodeLongs } from '../kernel/memory.ts';
 import { REALTIME } from '../world/clock.ts';
 import type { Descriptor } from '../world/descriptors.ts';
-import { PASS, type Outcome, type Process, type Thread } from '../world/thread.ts';
+import { PASS_THROUGH, type Outcome, type Process, type Thread } from '../world/thread.ts';
 import type { World } from '../world/world.ts';
 import { quietHandler, perOwnerState, type HandlerTable } from './handler.ts';
-import { FCNTL, SET_OWNER, STAMP_UNITS } from './lists.ts';
+import { FCNTL, SET_OWNER_IOCTLS, TIMESTAMP_UNITS_BY_IOCTL } from './lists.ts';
 import { waitForRecordLock } from './locks.ts';
 
 /** With any other flag, `close_range` fails or closes nothing yet. */
@@ -37,15 +37,16 @@ export const descriptorCalls: HandlerTable = {
   dup: quietHandler(duplicateDescriptor),
   'dup2 dup3': quietHandler((thread, world) => {
     const hasBadFlags = thread.syscall === DUP3 && (thread.int(2) & ~O_CLOEXEC) !== 0;
-    if (thread.int(0) === thread.int(1) || hasBadFlags || thread.descriptor(0) === undefined) return PASS;
+    if (thread.int(0) === thread.int(1) || hasBadFlags || thread.descriptor(0) === undefined)
+      return PASS_THROUGH;
     close(thread.process, world, thread.int(1));
     return duplicateDescriptor(thread, world);
   }),
   close_range: quietHandler((thread, world) => {
-    if ((thread.int(2) & ~CLOSE_RANGE_UNSHARE) !== 0) return PASS;
-    for (const fd of [...thread.process.descriptors.known.keys()])
+    if ((thread.int(2) & ~CLOSE_RANGE_UNSHARE) !== 0) return PASS_THROUGH;
+    for (const fd of [...thread.process.descriptors.copiesByFd.keys()])
       if (fd >= thread.int(0) >>> 0 && fd <= thread.int(1) >>> 0) close(thread.process, world, fd);
-    return PASS;
+    return PASS_THROUGH;
   }),
   // The seccomp filter stops these two calls only for a few commands (`STOPPED_FOR`).
   fcntl: {
@@ -54,12 +55,13 @@ export const descriptorCalls: HandlerTable = {
       if (waitsForLock(thread)) return waitForRecordLock(thread, world);
       const duplicates = thread.int(1) === FCNTL.duplicate || thread.int(1) === FCNTL.duplicateCloseOnExec;
       if (duplicates) return duplicateDescriptor(thread, world);
-      return SIGNAL_REQUEST_COMMANDS.includes(thread.int(1)) ? requestIoSignals(thread, world) : PASS;
+      return SIGNAL_REQUEST_COMMANDS.includes(thread.int(1)) ? requestIoSignals(thread, world) : PASS_THROUGH;
     },
   },
   ioctl: quietHandler((thread, world) => {
-    const unit = STAMP_UNITS[thread.int(1)];
-    if (unit === undefined) return SET_OWNER.includes(thread.int(1)) ? requestIoSignals(thread, world) : PASS;
+    const unit = TIMESTAMP_UNITS_BY_IOCTL[thread.int(1)];
+    if (unit === undefined)
+      return SET_OWNER_IOCTLS.includes(thread.int(1)) ? requestIoSignals(thread, world) : PASS_THROUGH;
     const result = thread.execute();
     const [seconds, ns] = world.clock.read(REALTIME, thread.process.group);
     if (result === 0) thread.memory.store(thread.arg(2), encodeLongs(seconds, Math.floor(ns / unit)));
@@ -69,15 +71,15 @@ export const descriptorCalls: HandlerTable = {
 
 function requestIoSignals(thread: Thread, { kernelSignals, threads }: World): Outcome {
   const owner = thread.int(1) === FCNTL.setOwner ? threads.processes.get(Math.abs(thread.int(2))) : undefined;
-  kernelSignals.owners.add(owner ?? thread.process);
-  return PASS;
+  kernelSignals.ioSignalOwners.add(owner ?? thread.process);
+  return PASS_THROUGH;
 }
 
 function duplicateDescriptor(thread: Thread, world: World): Outcome {
   const { descriptors, tracedReads } = thread.process;
-  const substitute = descriptors.known.get(thread.int(0))?.substitute;
+  const substitute = descriptors.copiesByFd.get(thread.int(0))?.substitute;
   const checksReads = tracedReads.has(thread.int(0)) && thread.descriptor(0)?.kind === 'random';
-  if (substitute === undefined && !checksReads) return PASS;
+  if (substitute === undefined && !checksReads) return PASS_THROUGH;
   const fd = thread.execute();
   if (fd >= 0) descriptors.attach(fd, substitute);
   if (fd >= 0 && checksReads) traceReads(thread, world, fd);
@@ -102,7 +104,7 @@ export function traceReads(thread: Thread, { clock }: World, fd: number): void {
 /** Call before a process sends descriptors through a socket. */
 export function sendSubstitutes({ descriptors }: Process, world: World, fds: readonly number[]): void {
   for (const fd of fds) {
-    const descriptor = descriptors.known.get(fd);
+    const descriptor = descriptors.copiesByFd.get(fd);
     if (descriptor?.substitute === undefined) continue;
     descriptor.retain();
     descriptorsInTransit(world).push(descriptor);
@@ -126,7 +128,7 @@ function close(process: Process, { network }: World, fd: number): Outcome {
   const descriptor = network.mayDelayClose ? descriptors.get(fd) : undefined;
   if (descriptor !== undefined && network.beforeClose(descriptor)) leaveEpollSets(process, descriptor, fd);
   descriptors.forget(fd);
-  return PASS;
+  return PASS_THROUGH;
 }
 
 /**

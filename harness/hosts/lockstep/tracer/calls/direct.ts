@@ -5,7 +5,7 @@ import type { Vectors } from '../kernel/memory.ts';
 import type { Descriptor } from '../world/descriptors.ts';
 import type { World } from '../world/world.ts';
 
-const SECTOR = 512;
+const SECTOR_SIZE = 512;
 const SEEK_CUR = 1;
 const AT_FDCWD = -100;
 /** Has no effect on a regular file, and stays in its flags. */
@@ -32,7 +32,7 @@ export function isDirect(file: Descriptor): boolean {
 
 export function isMisaligned(vectors: Vectors, offset: number): boolean {
   return vectors.some(
-    ([address, length]) => length > 0 && [address, length, offset].some((each) => each % SECTOR !== 0),
+    ([address, length]) => length > 0 && [address, length, offset].some((each) => each % SECTOR_SIZE !== 0),
   );
 }
 

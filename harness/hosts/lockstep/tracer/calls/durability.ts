@@ -9,7 +9,7 @@ import type { OpenFile } from '../world/disk.ts';
 import type { DiskPath } from '../world/disks.ts';
 import { readSharedMappings } from '../world/mappings.ts';
 import { errno, sys } from '../kernel/libc.ts';
-import { PASS, type Outcome, type Task, type Thread } from '../world/thread.ts';
+import { PASS_THROUGH, type Outcome, type Task, type Thread } from '../world/thread.ts';
 import type { World } from '../world/world.ts';
 import {
   quietHandler,
@@ -41,21 +41,25 @@ const resizeHandler = (inodeOf: (thread: Thread) => string | undefined, handle: 
     if (result === 0) world.fileStatus.onWrite(inode);
     return result;
   });
-const namedFile = (thread: Thread): string | undefined => statusAt(resolvePath(thread, { path: 0 }))?.inode;
-const openFile = (thread: Thread): string | undefined => thread.descriptor(0)?.inode;
+const inodeOfPathArgument = (thread: Thread): string | undefined =>
+  statusAt(resolvePath(thread, { path: 0 }))?.inode;
+const inodeOfDescriptorArgument = (thread: Thread): string | undefined => thread.descriptor(0)?.inode;
 
 export const durabilityCalls: HandlerTable = {
   'fsync fdatasync': stepHandler((thread, world) => {
     const descriptor = thread.descriptor(0);
-    if (thread.isDriver || (descriptor?.kind !== 'file' && descriptor?.kind !== 'folder')) return PASS;
-    if ((descriptor.flags & O_PATH) !== 0 || descriptor.isInProc) return PASS;
+    if (thread.isDriver || (descriptor?.kind !== 'file' && descriptor?.kind !== 'folder'))
+      return PASS_THROUGH;
+    if ((descriptor.flags & O_PATH) !== 0 || descriptor.isInProc) return PASS_THROUGH;
     return syncFile(world, world.disks.openFileOf(descriptor));
   }),
   'sync syncfs': stepHandler((thread, world) => {
     if (thread.syscall === SYNCFS && thread.descriptor(0) === undefined) return -errno.EBADF;
     const disk = world.disks.find(thread.process.group.name);
     return (
-      disk?.runOperation({ operation: 'sync', file: '.' }, () => disk.sync(undefined, syncEnd(world))) ?? 0
+      disk?.runOperation({ operation: 'sync', file: '.' }, () =>
+        disk.sync(undefined, randomSyncDeadline(world)),
+      ) ?? 0
     );
   }),
   // Starts writeback, but makes nothing durable.
@@ -69,18 +73,18 @@ export const durabilityCalls: HandlerTable = {
         : thread.descriptor(4);
     const file = descriptor && disks.openFileOf(descriptor);
     if (file?.handle !== undefined) file.disk.mappedFiles.add(file.id);
-    return PASS;
+    return PASS_THROUGH;
   }),
-  truncate: resizeHandler(namedFile, (thread, world) => {
+  truncate: resizeHandler(inodeOfPathArgument, (thread, world) => {
     const place = diskPathOf(thread, world, { path: 0 });
-    return place === undefined ? PASS : resizeFile(place, thread.arg(1), () => thread.execute());
+    return place === undefined ? PASS_THROUGH : resizeFile(place, thread.arg(1), () => thread.execute());
   }),
-  ftruncate: resizeHandler(openFile, (thread, { disks }) => {
+  ftruncate: resizeHandler(inodeOfDescriptorArgument, (thread, { disks }) => {
     const descriptor = thread.isDriver ? undefined : thread.descriptor(0);
     const file = descriptor && disks.openFileOf(descriptor);
-    return file === undefined ? PASS : resizeOpen(file, thread.arg(1), () => thread.execute());
+    return file === undefined ? PASS_THROUGH : resizeOpenFile(file, thread.arg(1), () => thread.execute());
   }),
-  fallocate: resizeHandler(openFile, allocateAsHole),
+  fallocate: resizeHandler(inodeOfDescriptorArgument, allocateAsHole),
 };
 
 export function writeFile(
@@ -93,7 +97,7 @@ export function writeFile(
   world.fileStatus.onWrite(descriptor.inode);
   const file = world.disks.openFileOf(descriptor);
   const handle = file?.handle;
-  if (file === undefined || handle === undefined || length === 0) return PASS;
+  if (file === undefined || handle === undefined || length === 0) return PASS_THROUGH;
   const { disk } = file;
   return (function* (): Task {
     const { flags } = descriptor;
@@ -115,13 +119,13 @@ export function* resizeFile({ disk, file }: DiskPath, size: number, execute: () 
   const opened = disk.open(file);
   if (opened === undefined) return execute();
   try {
-    return yield* resizeOpen(opened, size, execute);
+    return yield* resizeOpenFile(opened, size, execute);
   } finally {
     disk.close(opened);
   }
 }
 
-function resizeOpen(file: OpenFile, size: number, execute: () => number): Task<number> {
+function resizeOpenFile(file: OpenFile, size: number, execute: () => number): Task<number> {
   return file.disk.runOperation(toFileOperation(file, 'write'), () => file.disk.resize(file, size, execute));
 }
 
@@ -130,7 +134,8 @@ function allocateAsHole(thread: Thread, { disks, refusals }: World): Outcome | T
   const descriptor = thread.descriptor(0);
   const [mode, from, to] = [thread.int(1), thread.arg(2), thread.arg(2) + thread.arg(3)];
   const isWritable = ((descriptor?.flags ?? 0) & (constants.O_WRONLY | constants.O_RDWR)) !== 0;
-  if (descriptor?.kind !== 'file' || !isWritable || from < 0 || to <= from || thread.isDriver) return PASS;
+  if (descriptor?.kind !== 'file' || !isWritable || from < 0 || to <= from || thread.isDriver)
+    return PASS_THROUGH;
   if ((mode & ~(FALLOCATE.keepSize | FALLOCATE.punchHole)) !== 0)
     return refusals.refuse(thread, errno.EOPNOTSUPP);
   const file = disks.openFileOf(descriptor);
@@ -148,7 +153,7 @@ function allocateAsHole(thread: Thread, { disks, refusals }: World): Outcome | T
 /** Syncs the mapped range of each file, whichever names the file has now. */
 function* syncMappings(thread: Thread, world: World): Task {
   const [from, flags] = [thread.arg(0), thread.int(2)];
-  if ((flags & MS_SYNC) === 0 || (flags & MS_ASYNC) !== 0) return PASS;
+  if ((flags & MS_SYNC) === 0 || (flags & MS_ASYNC) !== 0) return PASS_THROUGH;
   // Without the flag, the kernel only checks the arguments. It syncs the mapped parts of a range that has gaps.
   const result = thread.execute({ 2: flags & ~MS_SYNC });
   if (result < 0 && result !== -errno.ENOMEM) return result;
@@ -167,13 +172,13 @@ function* syncMappings(thread: Thread, world: World): Task {
 function* syncFile(world: World, file: OpenFile | undefined, range?: Range): Task<number> {
   if (file !== undefined)
     return yield* file.disk.runOperation(toFileOperation(file, 'sync'), () =>
-      file.disk.sync(file, syncEnd(world), range),
+      file.disk.sync(file, randomSyncDeadline(world), range),
     );
-  yield { until: syncEnd(world), ignoresSignals: true };
+  yield { until: randomSyncDeadline(world), ignoresSignals: true };
   return 0;
 }
 
-function syncEnd({ clock, streams }: World): number {
+function randomSyncDeadline({ clock, streams }: World): number {
   return clock.deadlineAfter(streams.syncs.int(MAX_SYNC_DURATION));
 }
 

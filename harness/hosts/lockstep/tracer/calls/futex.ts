@@ -3,7 +3,7 @@ import { MONOTONIC, REALTIME } from '../world/clock.ts';
 import { ANY_BITS, type Futex, type Waiter } from '../world/futexes.ts';
 import { CallError, errno } from '../kernel/libc.ts';
 import { encodeInts } from '../kernel/memory.ts';
-import { PASS, RESTART, type Outcome, type Task, type Thread } from '../world/thread.ts';
+import { PASS_THROUGH, RESTART, type Outcome, type Task, type Thread } from '../world/thread.ts';
 import type { World } from '../world/world.ts';
 import { stepHandler, type HandlerTable } from './handler.ts';
 
@@ -151,7 +151,7 @@ function* waitOnFutex(thread: Thread, { futexes }: World, futex: Futex, bits: nu
     if (wakeup !== 'signal') return wakeup === 'ready' ? 0 : -errno.ETIMEDOUT;
     // A signal ended the wait. Without a timeout, let the kernel run the call and decide whether to restart it after
     // the handler. With a timeout, return EINTR, because the kernel would measure the timeout in real time.
-    return thread.arg(3) === 0 ? PASS : -errno.EINTR;
+    return thread.arg(3) === 0 ? PASS_THROUGH : -errno.EINTR;
   } finally {
     futexes.remove(waiter);
   }

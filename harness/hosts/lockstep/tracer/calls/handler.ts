@@ -39,7 +39,7 @@ export function interruptedResult(thread: Thread, until = Infinity): number {
 }
 
 /** Waits until one of the descriptors is ready. They stay open meanwhile, even if the program closes them. */
-export function* untilReady(wait: Wait & Required<Pick<Wait, 'descriptors'>>): Task<Wakeup> {
+export function* waitUntilReady(wait: Wait & Required<Pick<Wait, 'descriptors'>>): Task<Wakeup> {
   const { descriptors } = wait;
   if (isAnyReady(descriptors)) return 'ready';
   for (const [descriptor] of descriptors) descriptor.retain();
@@ -56,9 +56,9 @@ export function* untilReady(wait: Wait & Required<Pick<Wait, 'descriptors'>>): T
   }
 }
 
-/** Like `untilReady`, for a call on one descriptor. `until` is the end of a socket's timeout. */
-export function untilUsable(descriptor: Descriptor, events: number, until: number): Task<Wakeup> {
-  return untilReady({ descriptors: [[descriptor, events]], until, failsAfterStop: until !== Infinity });
+/** Like `waitUntilReady`, for a call on one descriptor. `until` is the end of a socket's timeout. */
+export function waitForDescriptor(descriptor: Descriptor, events: number, until: number): Task<Wakeup> {
+  return waitUntilReady({ descriptors: [[descriptor, events]], until, failsAfterStop: until !== Infinity });
 }
 
 function isAnyReady(descriptors: NonNullable<Wait['descriptors']>): boolean {

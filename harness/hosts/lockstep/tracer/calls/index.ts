@@ -1,6 +1,6 @@
 /** The handlers of all system calls that stop a thread. */
 import { isKnownSyscall, syscallNumber, splitWords } from '../../syscall-names.ts';
-import { PASS } from '../world/thread.ts';
+import { PASS_THROUGH } from '../world/thread.ts';
 import { affinityCalls } from './affinity.ts';
 import { aioCalls } from './aio.ts';
 import { attributeCalls } from './attributes.ts';
@@ -8,7 +8,7 @@ import { descriptorCalls } from './descriptors.ts';
 import { durabilityCalls } from './durability.ts';
 import { futexCalls } from './futex.ts';
 import { quietHandler, type Handler } from './handler.ts';
-import { POLLED } from './lists.ts';
+import { POLLING_CALLS } from './lists.ts';
 import { lockCalls } from './locks.ts';
 import { machineCalls } from './machine.ts';
 import { nameCalls } from './names.ts';
@@ -53,7 +53,7 @@ const FAMILIES = [
   timeCalls,
   timerCalls,
   writeCalls,
-  { [POLLED]: quietHandler(() => PASS) },
+  { [POLLING_CALLS]: quietHandler(() => PASS_THROUGH) },
 ];
 
 const HANDLERS = new Map(

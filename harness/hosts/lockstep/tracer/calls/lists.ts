@@ -1,7 +1,7 @@
 /** Which system calls stop a thread. A call that stops it and has no handler ends the run. */
 
 /** Calls that run unchanged: they cannot wait for another thread, and their results do not depend on time or chance. */
-export const PASSED = `
+export const PASS_THROUGH_CALLS = `
 munmap mprotect mremap madvise brk mincore mlock mlock2 munlock mlockall munlockall membarrier pkey_alloc pkey_free
 pkey_mprotect memfd_create map_shadow_stack mseal remap_file_pages process_vm_readv process_vm_writev process_madvise
 
@@ -25,7 +25,7 @@ chroot pivot_root mount umount2 unshare setns sethostname setdomainname open_tre
 fspick mount_setattr`;
 
 /** Calls that also run unchanged, but stop the thread, because loops wait for other threads by repeating them. */
-export const POLLED = 'access faccessat faccessat2 getppid rt_sigpending';
+export const POLLING_CALLS = 'access faccessat faccessat2 getppid rt_sigpending';
 
 /** `clone` stops only with this flag. */
 export const CLONE_UNTRACED = 0x800000;
@@ -46,9 +46,9 @@ const IPC_STAT = 2;
 export const PRCTL = { getDumpable: 3, setDumpable: 4 } as const;
 export const TCP_OPTION = { noDelay: 1, cork: 3 } as const;
 /** FIOSETOWN and SIOCSPGRP. */
-export const SET_OWNER = [0x8901, 0x8902];
+export const SET_OWNER_IOCTLS = [0x8901, 0x8902];
 /** The ns per unit of the fraction in the timestamps of SIOCGSTAMP and SIOCGSTAMPNS. */
-export const STAMP_UNITS: Readonly<Record<number, number>> = { 0x8906: 1000, 0x8907: 1 };
+export const TIMESTAMP_UNITS_BY_IOCTL: Readonly<Record<number, number>> = { 0x8906: 1000, 0x8907: 1 };
 export const FIONREAD = 0x541b;
 
 /** Calls that stop a thread only if one argument has one of a few values. */
@@ -58,7 +58,7 @@ export const CONDITIONAL_STOPS: readonly (readonly [
   values: readonly number[],
 ])[] = [
   ['fcntl', 1, Object.values(FCNTL)],
-  ['ioctl', 1, [...SET_OWNER, FIONREAD, ...Object.keys(STAMP_UNITS).map(Number)]],
+  ['ioctl', 1, [...SET_OWNER_IOCTLS, FIONREAD, ...Object.keys(TIMESTAMP_UNITS_BY_IOCTL).map(Number)]],
   ['semctl', 2, [IPC_STAT]],
   ['shmctl', 1, [IPC_STAT]],
   ['msgctl', 1, [IPC_STAT]],

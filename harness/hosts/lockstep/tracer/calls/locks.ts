@@ -3,7 +3,7 @@ import { syscallNumber } from '../../syscall-names.ts';
 import { errno } from '../kernel/libc.ts';
 import { encodeLongs, readLong } from '../kernel/memory.ts';
 import { MILLISECOND, REALTIME } from '../world/clock.ts';
-import { PASS, type Task, type Thread } from '../world/thread.ts';
+import { PASS_THROUGH, type Task, type Thread } from '../world/thread.ts';
 import type { World } from '../world/world.ts';
 import {
   interruptedResult,
@@ -24,7 +24,7 @@ const SEMBUF = { size: 6, flags: 4 } as const;
 const MAX_OPERATIONS = 500;
 const SEMAPHORE_CHANGED = 'semaphore changed';
 /** `semctl` and the end of a process also change semaphores, without the tracer noticing. */
-const SEMAPHORE_RETRY = 10 * MILLISECOND;
+const SEMAPHORE_RETRY_INTERVAL = 10 * MILLISECOND;
 
 /** A process that waits for a record lock. */
 interface LockWait {
@@ -39,7 +39,7 @@ const lockWaitsOf = perOwnerState(() => new Map<number, LockWait>());
 
 export const lockCalls: HandlerTable = {
   flock: stepHandler((thread, world) => {
-    if ((thread.int(1) & LOCK_NB) !== 0) return PASS;
+    if ((thread.int(1) & LOCK_NB) !== 0) return PASS_THROUGH;
     const result = thread.execute({ 1: thread.int(1) | LOCK_NB });
     return result === -errno.EAGAIN ? retry(world) : result;
   }),
@@ -84,7 +84,7 @@ export function* waitForRecordLock(thread: Thread, world: World): Task {
           holder: memory.load(query + FLOCK_LAYOUT.holder, 4).readInt32LE(),
           checkedAt: clock.now,
         });
-        if (closesCycle(waits, process.pid)) return -errno.EDEADLK;
+        if (wouldDeadlock(waits, process.pid)) return -errno.EDEADLK;
       }
       if ((yield { until: clock.deadlineAfter(MILLISECOND) }) === 'signal') return interruptedResult(thread);
     }
@@ -97,7 +97,7 @@ export function* waitForRecordLock(thread: Thread, world: World): Task {
  * Returns whether process `pid` was the last to join a cycle of waiting processes. A holder that was found before that
  * may have released its lock since.
  */
-function closesCycle(waits: ReadonlyMap<number, LockWait>, pid: number): boolean {
+function wouldDeadlock(waits: ReadonlyMap<number, LockWait>, pid: number): boolean {
   const own = waits.get(pid)!;
   let wait = own;
   for (let length = 0; length < waits.size; length++) {
@@ -126,7 +126,7 @@ function* operateSemaphores(thread: Thread, { clock, threads }: World): Task {
     if (result !== -errno.EAGAIN || !mayWait || clock.now >= until) return result;
     const wakeup = yield {
       channel: SEMAPHORE_CHANGED,
-      until: Math.min(until, clock.deadlineAfter(SEMAPHORE_RETRY)),
+      until: Math.min(until, clock.deadlineAfter(SEMAPHORE_RETRY_INTERVAL)),
       failsAfterStop: true,
     };
     if (wakeup === 'signal') return -errno.EINTR;

@@ -24,9 +24,9 @@ export const MMSGHDR_LAYOUT = { size: 64, result: 56, maxCount: 1024 } as const;
 export const MAX_READ_BYTES = 1 << 24;
 const MAX_VECTORS = 1024;
 /** How many buffers fit into the space that the tracer can lend. */
-const MAX_LENT_VECTORS = 128;
-const MAX_CONTROL = 65_536;
-const CONTROL_HEADER = 16;
+const MAX_SCRATCH_VECTORS = 128;
+const MAX_CONTROL_BYTES = 65_536;
+const CONTROL_HEADER_SIZE = 16;
 const [SOL_SOCKET, SCM_RIGHTS] = [1, 1];
 
 /** A `msghdr`, or the same information from the arguments of another call. */
@@ -83,7 +83,7 @@ export function transferPart(
   const rest: number[] = [];
   let skipped = done;
   for (const [address, length] of vectors) {
-    if (length > skipped && rest.length < MAX_LENT_VECTORS * 2)
+    if (length > skipped && rest.length < MAX_SCRATCH_VECTORS * 2)
       rest.push(address + skipped, length - skipped);
     skipped = Math.max(0, skipped - length);
   }
@@ -106,14 +106,14 @@ export function controlMessages(
   { memory }: Thread,
   { control = 0, controlLength = 0 }: MessageHeader,
 ): ControlMessage[] {
-  const bytes = memory.read(control, Math.min(controlLength, MAX_CONTROL));
+  const bytes = memory.read(control, Math.min(controlLength, MAX_CONTROL_BYTES));
   const messages: ControlMessage[] = [];
-  for (let at = 0; at + CONTROL_HEADER <= bytes.length;) {
+  for (let at = 0; at + CONTROL_HEADER_SIZE <= bytes.length;) {
     const length = readLong(bytes, at);
-    if (length < CONTROL_HEADER) break;
-    const data = bytes.subarray(at + CONTROL_HEADER, at + length);
+    if (length < CONTROL_HEADER_SIZE) break;
+    const data = bytes.subarray(at + CONTROL_HEADER_SIZE, at + length);
     if (bytes.readInt32LE(at + 8) === SOL_SOCKET)
-      messages.push({ type: bytes.readInt32LE(at + 12), address: control + at + CONTROL_HEADER, data });
+      messages.push({ type: bytes.readInt32LE(at + 12), address: control + at + CONTROL_HEADER_SIZE, data });
     at += Math.ceil(length / 8) * 8;
   }
   return messages;

@@ -4,7 +4,7 @@
  */
 import { errno } from '../kernel/libc.ts';
 import { reserveTmpInodes } from '../tmp-inodes.ts';
-import { PASS, type Task } from '../world/thread.ts';
+import { PASS_THROUGH, type Task } from '../world/thread.ts';
 import { stepHandler, serveNestedCall, type HandlerTable, type Handler } from './handler.ts';
 import { resolvePath, parentOf, diskPathOf, statusAt, type PathArgument } from './paths.ts';
 
@@ -12,13 +12,13 @@ const RENAME_EXCHANGE = 2;
 const AT_SYMLINK_NOFOLLOW = 0x100;
 const FIRST_PATH = { path: 0 } as const;
 const FIRST_PATH_AT = { folder: 0, path: 1 } as const;
-const SECOND_AT = { folder: 2, path: 3 } as const;
+const SECOND_PATH_AT = { folder: 2, path: 3 } as const;
 
 const createHandler = (argument: PathArgument): Handler =>
   stepHandler((thread, world) => {
     reserveTmpInodes(world);
     const place = diskPathOf(thread, world, argument);
-    if (place === undefined || place.disk.stat(place.file) !== undefined) return PASS;
+    if (place === undefined || place.disk.stat(place.file) !== undefined) return PASS_THROUGH;
     const { disk, file } = place;
     return disk.runOperation({ operation: 'create', file }, () => disk.create(file, () => thread.execute()));
   });
@@ -26,7 +26,7 @@ const createHandler = (argument: PathArgument): Handler =>
 const removeHandler = (argument: PathArgument): Handler =>
   stepHandler((thread, world) => {
     const place = diskPathOf(thread, world, argument);
-    if (place?.disk.stat(place.file) === undefined || place.file === '.') return PASS;
+    if (place?.disk.stat(place.file) === undefined || place.file === '.') return PASS_THROUGH;
     const { disk, file } = place;
     return disk.runOperation({ operation: 'remove', file }, () => disk.remove(file, () => thread.execute()));
   });
@@ -35,7 +35,7 @@ const renameHandler = (source: PathArgument, target: PathArgument, flagsAt?: num
   stepHandler((thread, world) => {
     const [from, to] = [diskPathOf(thread, world, source), diskPathOf(thread, world, target)];
     // A node's disk is a separate mount, so the kernel refuses a rename into or out of the disk.
-    if (from?.disk.stat(from.file) === undefined || from.disk !== to?.disk) return PASS;
+    if (from?.disk.stat(from.file) === undefined || from.disk !== to?.disk) return PASS_THROUGH;
     if (flagsAt !== undefined && (thread.int(flagsAt) & RENAME_EXCHANGE) !== 0)
       return world.refusals.refuse(thread, errno.EINVAL);
     const { disk, file } = from;
@@ -62,19 +62,19 @@ const withTimestamps = (handler: Handler, names: readonly PathArgument[], isNew 
     return result;
   });
 
-const stampedCreateHandler = (name: PathArgument, isNew = true): Handler =>
+const timestampedCreateHandler = (name: PathArgument, isNew = true): Handler =>
   withTimestamps(createHandler(name), [name], isNew);
 
 export const nameCalls: HandlerTable = {
-  'mkdir mknod': stampedCreateHandler(FIRST_PATH),
-  'mkdirat mknodat': stampedCreateHandler(FIRST_PATH_AT),
-  link: stampedCreateHandler({ path: 1 }, false),
-  linkat: stampedCreateHandler(SECOND_AT, false),
-  symlink: stampedCreateHandler({ path: 1 }),
-  symlinkat: stampedCreateHandler({ folder: 1, path: 2 }),
+  'mkdir mknod': timestampedCreateHandler(FIRST_PATH),
+  'mkdirat mknodat': timestampedCreateHandler(FIRST_PATH_AT),
+  link: timestampedCreateHandler({ path: 1 }, false),
+  linkat: timestampedCreateHandler(SECOND_PATH_AT, false),
+  symlink: timestampedCreateHandler({ path: 1 }),
+  symlinkat: timestampedCreateHandler({ folder: 1, path: 2 }),
   'unlink rmdir': withTimestamps(removeHandler(FIRST_PATH), [FIRST_PATH]),
   unlinkat: withTimestamps(removeHandler(FIRST_PATH_AT), [FIRST_PATH_AT]),
   rename: withTimestamps(renameHandler(FIRST_PATH, { path: 1 }), [FIRST_PATH, { path: 1 }]),
-  renameat: withTimestamps(renameHandler(FIRST_PATH_AT, SECOND_AT), [FIRST_PATH_AT, SECOND_AT]),
-  renameat2: withTimestamps(renameHandler(FIRST_PATH_AT, SECOND_AT, 4), [FIRST_PATH_AT, SECOND_AT]),
+  renameat: withTimestamps(renameHandler(FIRST_PATH_AT, SECOND_PATH_AT), [FIRST_PATH_AT, SECOND_PATH_AT]),
+  renameat2: withTimestamps(renameHandler(FIRST_PATH_AT, SECOND_PATH_AT, 4), [FIRST_PATH_AT, SECOND_PATH_AT]),
 };

@@ -9,7 +9,7 @@ import { SDK_OUTPUT, setSdkOutputAside } from '../sdk-output.ts';
 import { reserveTmpInodes } from '../tmp-inodes.ts';
 import { kindOfDevice } from '../world/descriptors.ts';
 import { NO_SUCH_FILE, USE_REAL_FILE, systemFile } from '../world/system-files.ts';
-import { PASS, RESTART, type Outcome, type Task, type Thread } from '../world/thread.ts';
+import { PASS_THROUGH, RESTART, type Outcome, type Task, type Thread } from '../world/thread.ts';
 import type { World } from '../world/world.ts';
 import { traceReads } from './descriptors.ts';
 import { directFlag } from './direct.ts';
@@ -38,7 +38,7 @@ function openHandler(argument: PathArgument, flagsAt: 1 | 2 | undefined): Handle
           : USE_REAL_FILE;
       if (contents !== USE_REAL_FILE)
         return contents === NO_SUCH_FILE ? -errno.ENOENT : openSubstitute(thread, world, argument, contents);
-      if ((flags & (O_PATH | O_DIRECTORY)) !== 0 && (flags & O_TMPFILE) === 0) return PASS;
+      if ((flags & (O_PATH | O_DIRECTORY)) !== 0 && (flags & O_TMPFILE) === 0) return PASS_THROUGH;
       const changes =
         flagsAt !== undefined && (flags & O_DIRECT) !== 0
           ? { [flagsAt]: (flags & ~O_DIRECT) | directFlag(world) }
@@ -79,13 +79,13 @@ function open(thread: Thread, world: World, { argument, path, flags, changes }: 
   }
   const creates = (flags & O_TMPFILE) !== 0 || (status === undefined && (flags & O_CREAT) !== 0);
   if (creates) reserveTmpInodes(world);
-  if (thread.isDriver) return PASS;
+  if (thread.isDriver) return PASS_THROUGH;
   const kind = status?.type === constants.S_IFCHR ? kindOfDevice(status.device) : undefined;
   if (kind === 'terminal') kernelSignals.terminalUsers.add(thread.process.group);
   const checksReads = kind === 'random' || (flags & O_DIRECT) !== 0;
   const truncates = status?.type === constants.S_IFREG && (flags & O_TRUNC) !== 0;
   const execute = (): number => thread.execute(changes);
-  const start = (): Outcome | Task => diskChangeOf(world, thread, path, flags, execute) ?? PASS;
+  const start = (): Outcome | Task => diskChangeOf(world, thread, path, flags, execute) ?? PASS_THROUGH;
   if (!checksReads && !creates && !truncates) return start();
   return (function* (): Task {
     const fd = yield* serveNestedCall(thread, thread.syscall, changes, start);

@@ -5,10 +5,10 @@ import type { Descriptor } from '../world/descriptors.ts';
 import { CallError, errno, POLLIN, POLLOUT, POLLPRI } from '../kernel/libc.ts';
 import { encodeLongs, readLong, SECOND, encodeTimespec } from '../kernel/memory.ts';
 import { isInterrupted } from '../world/signals.ts';
-import { PASS, type Task, type Thread } from '../world/thread.ts';
+import { PASS_THROUGH, type Task, type Thread } from '../world/thread.ts';
 import type { World } from '../world/world.ts';
 import { pollingHandler } from './busy-poll.ts';
-import { stepHandler, untilReady, type HandlerTable } from './handler.ts';
+import { stepHandler, waitUntilReady, type HandlerTable } from './handler.ts';
 import { timeRemaining } from './time.ts';
 
 type WatchedDescriptors = [Descriptor, number][];
@@ -31,10 +31,10 @@ export const pollCalls: HandlerTable = {
   ),
   poll: pollingHandler(2, function* (thread, world) {
     const descriptors = polledDescriptors(thread);
-    if (descriptors === undefined) return PASS;
-    const wakeup = yield* untilReady({ descriptors, until: deadlineFromMilliseconds(thread, world, 2) });
+    if (descriptors === undefined) return PASS_THROUGH;
+    const wakeup = yield* waitUntilReady({ descriptors, until: deadlineFromMilliseconds(thread, world, 2) });
     // The wait may end for a signal or because the descriptor was closed, so the kernel must not start its own.
-    if (wakeup === 'ready' && !descriptors.some(([{ isDetached }]) => isDetached)) return PASS;
+    if (wakeup === 'ready' && !descriptors.some(([{ isDetached }]) => isDetached)) return PASS_THROUGH;
     const result = thread.execute({ 2: 0 });
     if (result !== -ERESTART_RESTARTBLOCK) return result;
     return wakeup === 'signal' ? -ERESTARTNOHAND : 0;
@@ -45,8 +45,8 @@ export const pollCalls: HandlerTable = {
       signalMaskArgument(thread, 3),
       deadlineFromTimespec(thread, world, 2),
     ];
-    if (descriptors === undefined || until <= world.clock.now) return PASS;
-    yield* untilReady({ descriptors, until, blocked: signalMaskAt(thread, mask) });
+    if (descriptors === undefined || until <= world.clock.now) return PASS_THROUGH;
+    yield* waitUntilReady({ descriptors, until, blocked: signalMaskAt(thread, mask) });
     return pollWithoutWaiting(thread, world, until, 2, 1);
   }),
   select: stepHandler((thread, world) => select(thread, world, 1000, 0)),
@@ -93,18 +93,18 @@ function deadlineFromTimespec(thread: Thread, { clock }: World, index: number, u
 
 function* epoll(thread: Thread, { clock }: World, until: number, mask: number): Task {
   const descriptor = thread.descriptor(0);
-  if (descriptor?.isEpoll !== true || thread.int(2) <= 0 || until <= clock.now) return PASS;
+  if (descriptor?.isEpoll !== true || thread.int(2) <= 0 || until <= clock.now) return PASS_THROUGH;
   const blocked = signalMaskAt(thread, mask);
   const wait = { descriptors: [[descriptor, POLLIN]], until, blocked, failsAfterStop: true } as const;
-  const wakeup = yield* untilReady(wait);
+  const wakeup = yield* waitUntilReady(wait);
   if (wakeup === 'signal' && !isInterrupted(thread, wait)) return -errno.EINTR;
-  return wakeup === 'timeout' || (descriptor.isDetached && wakeup === 'ready') ? 0 : PASS;
+  return wakeup === 'timeout' || (descriptor.isDetached && wakeup === 'ready') ? 0 : PASS_THROUGH;
 }
 
 function* select(thread: Thread, world: World, unit: number, mask: number): Task {
   const { memory } = thread;
   const count = thread.int(0) > FD_SETSIZE ? Math.min(thread.int(0), tableSizeOf(thread)) : thread.int(0);
-  if (count < 0) return PASS;
+  if (count < 0) return PASS_THROUGH;
   const sets = [POLLIN, POLLOUT, POLLPRI].flatMap((events, index) => {
     const address = thread.arg(index + 1);
     return address === 0 ? [] : [{ events, address, bits: memory.load(address, Math.ceil(count / 8)) }];
@@ -115,9 +115,9 @@ function* select(thread: Thread, world: World, unit: number, mask: number): Task
       if ((bits[fd >> 3]! & (1 << (fd & 7))) !== 0) wanted.push([fd, events]);
   const until = deadlineFromTimespec(thread, world, 4, unit);
   let descriptors = descriptorsToWatch(thread, wanted);
-  if (descriptors === undefined || until <= world.clock.now) return PASS;
+  if (descriptors === undefined || until <= world.clock.now) return PASS_THROUGH;
   for (;;) {
-    const wakeup = yield* untilReady({ descriptors, until, blocked: signalMaskAt(thread, mask) });
+    const wakeup = yield* waitUntilReady({ descriptors, until, blocked: signalMaskAt(thread, mask) });
     const result = pollWithoutWaiting(thread, world, until, 4, unit);
     if (result !== 0 || wakeup !== 'ready') return result;
     // `poll` always reports a hang-up, but `select` does so only in the set of readable descriptors.

@@ -9,8 +9,8 @@ import { quietHandler, type HandlerTable } from './handler.ts';
 const [PRIO_PROCESS, PRIO_PGRP, PRIO_USER] = [0, 1, 2];
 const NICE_RANGE = { least: -20, most: 19 } as const;
 const REAL_TIME_POLICIES = [1, 2];
-const OTHER_POLICIES = [0, 3, 5];
-const MAX_REAL_TIME = 99;
+const NON_REAL_TIME_POLICIES = [0, 3, 5];
+const MAX_REAL_TIME_PRIORITY = 99;
 const IO_CLASS = { shift: 13, realTime: 1, last: 3 } as const;
 /** Offsets in `sched_attr`, and its first size. */
 const SCHED_ATTR_LAYOUT = { policy: 4, nice: 16, realTime: 20, size: 48 } as const;
@@ -42,23 +42,23 @@ export const priorityCalls: HandlerTable = {
     if (io >>> IO_CLASS.shift === IO_CLASS.realTime && !isRoot(thread)) return -errno.EPERM;
     return changePriority(selectedThreads(thread, world, thread.int(0) - 1, thread.int(1)), { io });
   }),
-  sched_getscheduler: quietHandler((thread, world) => namedThread(thread, world).priority.policy),
+  sched_getscheduler: quietHandler((thread, world) => targetThread(thread, world).priority.policy),
   sched_setscheduler: quietHandler((thread, world) =>
-    setPolicy(thread, namedThread(thread, world), thread.int(1), parameterAt(thread, 2)),
+    setPolicy(thread, targetThread(thread, world), thread.int(1), readSchedParam(thread, 2)),
   ),
   sched_getparam: quietHandler((thread, world) => {
     if (thread.arg(1) === 0) return -errno.EINVAL;
-    thread.memory.store(thread.arg(1), encodeInts(namedThread(thread, world).priority.realTime));
+    thread.memory.store(thread.arg(1), encodeInts(targetThread(thread, world).priority.realTime));
     return 0;
   }),
   sched_setparam: quietHandler((thread, world) => {
-    const target = namedThread(thread, world);
-    return setPolicy(thread, target, target.priority.policy, parameterAt(thread, 1));
+    const target = targetThread(thread, world);
+    return setPolicy(thread, target, target.priority.policy, readSchedParam(thread, 1));
   }),
   sched_getattr: quietHandler((thread, world) => {
     if (thread.arg(1) === 0 || thread.int(2) < SCHED_ATTR_LAYOUT.size || thread.int(3) !== 0)
       return -errno.EINVAL;
-    const { policy, nice, realTime } = namedThread(thread, world).priority;
+    const { policy, nice, realTime } = targetThread(thread, world).priority;
     const attributes = encodeInts(SCHED_ATTR_LAYOUT.size, policy & ~RESET_ON_FORK, 0, 0, nice, realTime);
     thread.memory.store(thread.arg(1), Buffer.concat([attributes], SCHED_ATTR_LAYOUT.size));
     return 0;
@@ -66,7 +66,7 @@ export const priorityCalls: HandlerTable = {
   sched_setattr: quietHandler((thread, world) => {
     if (thread.arg(1) === 0 || thread.int(2) !== 0) return -errno.EINVAL;
     const [target, attributes] = [
-      namedThread(thread, world),
+      targetThread(thread, world),
       thread.memory.load(thread.arg(1), SCHED_ATTR_LAYOUT.size),
     ];
     const size = attributes.readUInt32LE();
@@ -106,12 +106,12 @@ function selectedThreads(
 }
 
 /** Returns the thread that the first argument of a `sched_` call names. */
-function namedThread(thread: Thread, world: World): PriorityTarget {
+function targetThread(thread: Thread, world: World): PriorityTarget {
   if (thread.int(0) < 0) throw new CallError(errno.EINVAL);
   return selectedThreads(thread, world, PRIO_PROCESS, thread.int(0))[0]!;
 }
 
-function parameterAt(thread: Thread, index: number): number {
+function readSchedParam(thread: Thread, index: number): number {
   if (thread.arg(index) === 0) throw new CallError(errno.EINVAL);
   return thread.memory.load(thread.arg(index), 4).readInt32LE();
 }
@@ -119,8 +119,8 @@ function parameterAt(thread: Thread, index: number): number {
 function setPolicy(caller: Thread, target: PriorityTarget, policy: number, realTime: number): number {
   const isRealTime = REAL_TIME_POLICIES.includes(policy & ~RESET_ON_FORK);
   const isValid = isRealTime
-    ? realTime >= 1 && realTime <= MAX_REAL_TIME
-    : OTHER_POLICIES.includes(policy & ~RESET_ON_FORK) && realTime === 0;
+    ? realTime >= 1 && realTime <= MAX_REAL_TIME_PRIORITY
+    : NON_REAL_TIME_POLICIES.includes(policy & ~RESET_ON_FORK) && realTime === 0;
   if (!isValid) return -errno.EINVAL;
   if (isRealTime && !isRoot(caller) && realTime > readResourceLimit(target, RLIMIT.realTime))
     return -errno.EPERM;

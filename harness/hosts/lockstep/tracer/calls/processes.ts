@@ -2,7 +2,7 @@
 import { errno, signals, sys } from '../kernel/libc.ts';
 import { encodeInts } from '../kernel/memory.ts';
 import { encodeSignalInfo, type JobChange } from '../world/jobs.ts';
-import { PASS, type Task, type Thread } from '../world/thread.ts';
+import { PASS_THROUGH, type Task, type Thread } from '../world/thread.ts';
 import { PROCESS_CHANGED } from '../world/threads.ts';
 import type { World } from '../world/world.ts';
 import { quietHandler, retry, stepHandler, type HandlerTable } from './handler.ts';
@@ -17,9 +17,9 @@ const CONTINUED_STATUS = 0xffff;
 const SIGINFO_LAYOUT = { pid: 16, size: 128 } as const;
 
 export const processCalls: HandlerTable = {
-  'exit exit_group': stepHandler(() => PASS),
+  'exit exit_group': stepHandler(() => PASS_THROUGH),
   // Traced only so that threads can be held in processes that share memory.
-  shmat: quietHandler(() => PASS),
+  shmat: quietHandler(() => PASS_THROUGH),
   wait4: stepHandler((thread, world) => waitForAttached(thread) ?? waitForStatus(thread, world)),
   waitid: stepHandler(waitForInfo),
   // The seccomp filter stops `prctl` only for these two options.

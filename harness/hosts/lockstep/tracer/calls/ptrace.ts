@@ -4,7 +4,7 @@
  */
 import { errno, signals, sys } from '../kernel/libc.ts';
 import { encodeInts, encodeLongs } from '../kernel/memory.ts';
-import { PASS, type Thread } from '../world/thread.ts';
+import { PASS_THROUGH, type Thread } from '../world/thread.ts';
 import { quietHandler, perOwnerState, stepHandler, type HandlerTable } from './handler.ts';
 import { CLONE_UNTRACED } from './lists.ts';
 
@@ -22,7 +22,7 @@ export const ptraceCalls: HandlerTable = {
   clone: quietHandler((thread) => {
     inspectedProcesses.add(thread.process);
     thread.setArgument(0, thread.arg(0) - CLONE_UNTRACED);
-    return PASS;
+    return PASS_THROUGH;
   }),
   ptrace: stepHandler((thread, { threads, refusals }) => {
     const target = threads.find(thread.int(1));

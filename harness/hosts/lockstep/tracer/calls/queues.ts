@@ -1,12 +1,12 @@
 /** System V and POSIX message queues. The kernel keeps the messages, and the tracer does the waiting. */
 import { errno, POLLIN, POLLOUT } from '../kernel/libc.ts';
 import { MILLISECOND, REALTIME } from '../world/clock.ts';
-import { PASS, type Task } from '../world/thread.ts';
+import { PASS_THROUGH, type Task } from '../world/thread.ts';
 import {
   interruptedResult,
   quietHandler,
   stepHandler,
-  untilReady,
+  waitUntilReady,
   type HandlerTable,
   type Handler,
 } from './handler.ts';
@@ -19,7 +19,7 @@ const RETRY_INTERVAL = 10 * MILLISECOND;
 const TIME_OFFSETS = [48, 56, 64];
 
 /** `flagsAt` is the position of the call's flags, and `wouldBlock` its error with IPC_NOWAIT. */
-const systemV = (flagsAt: 3 | 4, wouldBlock: number): Handler =>
+const systemVQueueHandler = (flagsAt: 3 | 4, wouldBlock: number): Handler =>
   stepHandler(function* (thread, { clock, threads }): Task {
     const flags = thread.int(flagsAt);
     for (let hasWaited = false; ; hasWaited = true) {
@@ -41,20 +41,20 @@ const posixQueueHandler = (events: number): Handler =>
       const result = thread.execute({ 4: clock.zeroTimeoutAddress });
       if (result !== -errno.ETIMEDOUT || queue === undefined || clock.now >= until) return result;
       // The deadline is absolute, so the call can be restarted.
-      if ((yield* untilReady({ descriptors: [[queue, events]], until })) === 'signal')
+      if ((yield* waitUntilReady({ descriptors: [[queue, events]], until })) === 'signal')
         return interruptedResult(thread);
     }
   });
 
 export const queueCalls: HandlerTable = {
-  msgsnd: systemV(3, errno.EAGAIN),
-  msgrcv: systemV(4, errno.ENOMSG),
+  msgsnd: systemVQueueHandler(3, errno.EAGAIN),
+  msgrcv: systemVQueueHandler(4, errno.ENOMSG),
   // The seccomp filter stops this call only for IPC_STAT.
   msgctl: quietHandler((thread, world) => withVirtualTimes(thread, world, thread.arg(2), TIME_OFFSETS)),
   mq_timedsend: posixQueueHandler(POLLOUT),
   mq_timedreceive: posixQueueHandler(POLLIN),
   mq_notify: quietHandler(({ process }, { kernelSignals }) => {
-    kernelSignals.owners.add(process);
-    return PASS;
+    kernelSignals.ioSignalOwners.add(process);
+    return PASS_THROUGH;
   }),
 };

@@ -6,14 +6,14 @@ import { totalLength, type Vectors } from '../kernel/memory.ts';
 import { MILLISECOND } from '../world/clock.ts';
 import type { Descriptor } from '../world/descriptors.ts';
 import { SignalDescriptor } from '../world/signals.ts';
-import { PASS, type Outcome, type Task, type Thread } from '../world/thread.ts';
+import { PASS_THROUGH, type Outcome, type Task, type Thread } from '../world/thread.ts';
 import type { World } from '../world/world.ts';
 import { isDirect, isMisaligned, fileOffsetOf } from './direct.ts';
 import {
   keepOpenDuring,
   interruptedResult,
   quietHandler,
-  untilReady,
+  waitUntilReady,
   type HandlerTable,
   type Handler,
 } from './handler.ts';
@@ -28,10 +28,10 @@ const [TCGETS, TIOCGPTN] = [0x5401, 0x80045430];
 const TERMIOS_OFFSETS = { localFlags: 12, time: 22, minimum: 23, size: 36 } as const;
 const ICANON = 2;
 
-type BuffersOf = (thread: Thread) => Vectors;
+type BufferGetter = (thread: Thread) => Vectors;
 
 const readHandler = (
-  buffers: BuffersOf,
+  buffers: BufferGetter,
   offsetOf: (thread: Thread) => number | undefined = () => undefined,
 ): Handler => ({
   handle: (thread, world) => read(thread, world, buffers, offsetOf(thread)),
@@ -62,7 +62,7 @@ export const readCalls: HandlerTable = {
     ...readWithFlags,
     handle: (thread, world) =>
       (thread.int(5) & RWF_NOWAIT) !== 0 && !readWithFlags.isQuiet(thread)
-        ? PASS
+        ? PASS_THROUGH
         : readWithFlags.handle(thread, world),
   },
   getrandom: quietHandler((thread) => {
@@ -73,29 +73,34 @@ export const readCalls: HandlerTable = {
   }),
 };
 
-function read(thread: Thread, world: World, buffers: BuffersOf, offset: number | undefined): Outcome | Task {
+function read(
+  thread: Thread,
+  world: World,
+  buffers: BufferGetter,
+  offset: number | undefined,
+): Outcome | Task {
   const descriptor = thread.descriptor(0);
-  if (descriptor === undefined || descriptor.kind === 'folder' || (offset ?? 0) < 0) return PASS;
+  if (descriptor === undefined || descriptor.kind === 'folder' || (offset ?? 0) < 0) return PASS_THROUGH;
   if (descriptor.kind === 'file') {
     if (!thread.isDriver) world.fileStatus.onRead(descriptor.inode);
-    return isDirect(descriptor) ? readDirectly(descriptor, buffers(thread), offset) : PASS;
+    return isDirect(descriptor) ? readDirectly(descriptor, buffers(thread), offset) : PASS_THROUGH;
   }
   if (descriptor.kind === 'random')
-    return descriptor.isReadable ? fillWithRandomBytes(thread, buffers(thread)) : PASS;
-  if (offset !== undefined) return PASS;
+    return descriptor.isReadable ? fillWithRandomBytes(thread, buffers(thread)) : PASS_THROUGH;
+  if (offset !== undefined) return PASS_THROUGH;
   if (descriptor.substitute instanceof SignalDescriptor)
     return readSignals(thread, world, descriptor, buffers(thread));
-  if (!descriptor.isBlocking || descriptor.isReady() || !descriptor.isReadable) return PASS;
+  if (!descriptor.isBlocking || descriptor.isReady() || !descriptor.isReadable) return PASS_THROUGH;
   const vectors = buffers(thread);
   if (descriptor.kind === 'socket')
     return totalLength(vectors) === 0
-      ? PASS
+      ? PASS_THROUGH
       : keepOpenDuring(descriptor, receive(thread, world, descriptor, { vectors }, 0));
   return keepOpenDuring(descriptor, readWhenReady(thread, world, descriptor, vectors));
 }
 
 function readDirectly(file: Descriptor, vectors: Vectors, offset = fileOffsetOf(file)): Outcome {
-  return isMisaligned(vectors, offset) && offset < fstatSync(file.fd).size ? -errno.EINVAL : PASS;
+  return isMisaligned(vectors, offset) && offset < fstatSync(file.fd).size ? -errno.EINVAL : PASS_THROUGH;
 }
 
 function* readWhenReady(thread: Thread, { clock }: World, descriptor: Descriptor, vectors: Vectors): Task {
@@ -105,9 +110,9 @@ function* readWhenReady(thread: Thread, { clock }: World, descriptor: Descriptor
     if (result !== -errno.EAGAIN) return result;
   }
   const until = descriptor.kind === 'terminal' ? clock.deadlineAfter(terminalTimeout(descriptor)) : Infinity;
-  const wakeup = yield* untilReady({ descriptors: [[descriptor, POLLIN]], until });
+  const wakeup = yield* waitUntilReady({ descriptors: [[descriptor, POLLIN]], until });
   if (wakeup !== 'ready') return wakeup === 'signal' ? interruptedResult(thread) : 0;
-  return descriptor.isDetached ? readOnBehalfOf(thread, descriptor, vectors) : PASS;
+  return descriptor.isDetached ? readOnBehalfOf(thread, descriptor, vectors) : PASS_THROUGH;
 }
 
 /** Returns the time after which a read returns no bytes, in ns. */

@@ -4,7 +4,7 @@ import { encodeInts, totalLength, encodeLongs, readLong } from '../kernel/memory
 import { MILLISECOND, REALTIME } from '../world/clock.ts';
 import type { Descriptor } from '../world/descriptors.ts';
 import { isListening, MSG_DONTWAIT, timeoutOf, socketTypeOf } from '../world/sockets.ts';
-import { PASS, type Outcome, type Task, type Thread } from '../world/thread.ts';
+import { PASS_THROUGH, type Outcome, type Task, type Thread } from '../world/thread.ts';
 import type { World } from '../world/world.ts';
 import { receiveSubstitutes } from './descriptors.ts';
 import {
@@ -12,7 +12,7 @@ import {
   interruptedResult,
   stepHandler,
   serveNestedCall,
-  untilUsable,
+  waitForDescriptor,
   type HandlerTable,
 } from './handler.ts';
 import { FIONREAD } from './lists.ts';
@@ -30,7 +30,7 @@ import {
 } from './messages.ts';
 
 const MSG = { outOfBand: 1, peek: 2, waitAll: 0x100, errorQueue: 0x2000, waitForOne: 0x10000 } as const;
-const NEVER_WAITS = MSG_DONTWAIT | MSG.outOfBand | MSG.errorQueue;
+const NON_BLOCKING_FLAGS = MSG_DONTWAIT | MSG.outOfBand | MSG.errorQueue;
 const POLLRDHUP = 0x2000;
 const ACCEPT_FLAGS = 0x80800;
 /** The ns per unit of the fraction in each kind of timestamp: SO_TIMESTAMP, SO_TIMESTAMPNS and SO_TIMESTAMPING, old and new. */
@@ -40,7 +40,7 @@ const peekBuffer = Buffer.alloc(1);
 export const receiveCalls: HandlerTable = {
   recvfrom: stepHandler((thread, world) => {
     const [socket, flags] = [thread.descriptor(0), thread.int(3)];
-    if (!mayWait(socket, flags)) return PASS;
+    if (!mayWait(socket, flags)) return PASS_THROUGH;
     return keepOpenDuring(socket, receive(thread, world, socket, { vectors: singleBuffer(thread) }, flags));
   }),
   recvmsg: stepHandler(receiveMessage),
@@ -50,7 +50,7 @@ export const receiveCalls: HandlerTable = {
 };
 
 function mayWait(socket: Descriptor | undefined, flags: number): socket is Descriptor {
-  return socket?.kind === 'socket' && (flags & NEVER_WAITS) === 0 && socket.isBlocking;
+  return socket?.kind === 'socket' && (flags & NON_BLOCKING_FLAGS) === 0 && socket.isBlocking;
 }
 
 /** Serves a blocking call that receives one message. `header` is the address of its `msghdr`, if it has one. */
@@ -62,26 +62,26 @@ export function* receive(
   flags: number,
 ): Task {
   const wantsAll = (flags & MSG.waitAll) !== 0 && socketTypeOf(socket).isStream;
-  if (socket.isReady() ? !wantsAll : failsAtOnce(socket)) return PASS;
+  if (socket.isReady() ? !wantsAll : receiveFailsImmediately(socket)) return PASS_THROUGH;
   const until = world.clock.deadlineAfter(timeoutOf(socket, 'receiveTimeout'));
-  const wakeup = yield* untilUsable(socket, POLLIN, until);
+  const wakeup = yield* waitForDescriptor(socket, POLLIN, until);
   if (wakeup !== 'ready') return wakeup === 'signal' ? interruptedResult(thread, until) : -errno.EAGAIN;
   if (socket.isDetached) return readOnBehalfOf(thread, socket, envelope.vectors);
-  if (!wantsAll || hasEnough(socket, envelope)) return PASS;
+  if (!wantsAll || hasEnoughData(socket, envelope)) return PASS_THROUGH;
   if ((flags & MSG.peek) === 0) return yield* receiveAll(thread, world, socket, envelope, { flags, until });
   // A socket is readable as soon as one byte has arrived, so the tracer cannot wait for the rest.
-  while (socketTypeOf(socket).isInternet && !hasEnough(socket, envelope) && world.clock.now < until)
+  while (socketTypeOf(socket).isInternet && !hasEnoughData(socket, envelope) && world.clock.now < until)
     if ((yield { until: world.clock.deadlineAfter(MILLISECOND) }) === 'signal') break;
   return socket.withoutBlocking(() => thread.execute());
 }
 
 /** Returns whether receiving from a socket that is not readable fails, as from one that listens. */
-function failsAtOnce({ fd }: Descriptor): boolean {
+function receiveFailsImmediately({ fd }: Descriptor): boolean {
   const result = sys.recvfrom(fd, peekBuffer, 1, MSG.peek | MSG_DONTWAIT, null, null);
   return result < 0 && result !== -errno.EAGAIN;
 }
 
-function hasEnough(socket: Descriptor, { vectors }: MessageHeader): boolean {
+function hasEnoughData(socket: Descriptor, { vectors }: MessageHeader): boolean {
   const available = new Int32Array(1);
   return (
     sys.ioctl(socket.fd, FIONREAD, available) < 0 ||
@@ -107,7 +107,7 @@ function* receiveAll(
     header !== undefined &&
     passedDescriptors(controlMessages(thread, readMessageHeader(thread, header))).length > 0;
   while (done > 0 && done < totalLength(vectors) && !hasDescriptors()) {
-    if ((yield* untilUsable(socket, POLLIN, until)) !== 'ready' || socket.isDetached) break;
+    if ((yield* waitForDescriptor(socket, POLLIN, until)) !== 'ready' || socket.isDetached) break;
     const [received, used] = transferPart(thread, world, RECVMSG, envelope, { done, flags });
     if (received <= 0) break;
     done += received;
@@ -119,26 +119,26 @@ function* receiveAll(
 
 function receiveMessage(thread: Thread, world: World): Outcome | Task {
   const [socket, header, flags] = [thread.descriptor(0), thread.arg(1), thread.int(2)];
-  if (socket?.kind !== 'socket') return PASS;
+  if (socket?.kind !== 'socket') return PASS_THROUGH;
   const waits = mayWait(socket, flags);
-  if (thread.isDriver && !waits) return PASS;
+  if (thread.isDriver && !waits) return PASS_THROUGH;
   const envelope = { ...readMessageHeader(thread, header), header };
   return keepOpenDuring(
     socket,
     (function* (): Task {
-      const outcome = waits ? yield* receive(thread, world, socket, envelope, flags) : PASS;
+      const outcome = waits ? yield* receive(thread, world, socket, envelope, flags) : PASS_THROUGH;
       if (envelope.controlLength === 0) return outcome;
       const result = typeof outcome === 'number' ? outcome : thread.execute();
       if (result >= 0 && socket.isDetached)
         thread.memory.store(header + MSGHDR_LAYOUT.controlLength, encodeLongs(0));
-      else if (result >= 0) correctControl(thread, world, readMessageHeader(thread, header));
+      else if (result >= 0) rewriteControlMessages(thread, world, readMessageHeader(thread, header));
       return result;
     })(),
   );
 }
 
 /** Replaces the kernel's timestamps with the virtual time, and recognizes the timers that the message has passed. */
-function correctControl(thread: Thread, world: World, envelope: MessageHeader): void {
+function rewriteControlMessages(thread: Thread, world: World, envelope: MessageHeader): void {
   const messages = controlMessages(thread, envelope);
   const [seconds, ns] = world.clock.read(REALTIME, thread.process.group);
   for (const { type, address, data } of messages) {
@@ -169,16 +169,16 @@ function* receiveBatch(thread: Thread, world: World): Task {
     if ((flags & MSG.waitForOne) !== 0) flags |= MSG_DONTWAIT;
     done++;
   }
-  return count === 0 ? PASS : done;
+  return count === 0 ? PASS_THROUGH : done;
 }
 
 function accept(thread: Thread, world: World, flags: number): Outcome | Task {
-  const started = whenAcceptable(thread, world, flags);
+  const started = waitUntilAcceptReady(thread, world, flags);
   const { moments } = world.network;
-  if (started === PASS && !moments.isWatched(thread, 'accept')) return PASS;
+  if (started === PASS_THROUGH && !moments.isWatched(thread, 'accept')) return PASS_THROUGH;
   return (function* (): Task {
     const outcome = typeof started === 'object' ? yield* started : started;
-    if (outcome !== PASS || !moments.isWatched(thread, 'accept')) return outcome;
+    if (outcome !== PASS_THROUGH || !moments.isWatched(thread, 'accept')) return outcome;
     const result = thread.execute();
     const socket = result < 0 ? undefined : thread.process.descriptors.get(result);
     if (socket !== undefined && socketTypeOf(socket).isInternet)
@@ -187,15 +187,15 @@ function accept(thread: Thread, world: World, flags: number): Outcome | Task {
   })();
 }
 
-/** Gives `PASS` once the kernel can run `accept` without blocking. */
-function whenAcceptable(thread: Thread, { clock }: World, flags: number): Outcome | Task {
+/** Gives `PASS_THROUGH` once the kernel can run `accept` without blocking. */
+function waitUntilAcceptReady(thread: Thread, { clock }: World, flags: number): Outcome | Task {
   const socket = thread.descriptor(0);
-  if (!mayWait(socket, 0) || (flags & ~ACCEPT_FLAGS) !== 0 || !isListening(socket)) return PASS;
+  if (!mayWait(socket, 0) || (flags & ~ACCEPT_FLAGS) !== 0 || !isListening(socket)) return PASS_THROUGH;
   const until = clock.deadlineAfter(timeoutOf(socket, 'receiveTimeout'));
   return (function* (): Task {
-    const wakeup = yield* untilUsable(socket, POLLIN, until);
+    const wakeup = yield* waitForDescriptor(socket, POLLIN, until);
     if (wakeup !== 'ready') return wakeup === 'signal' ? interruptedResult(thread, until) : -errno.EAGAIN;
     // The socket was closed meanwhile, usually after `shutdown`, for which Linux returns this error.
-    return socket.isDetached ? -errno.EINVAL : PASS;
+    return socket.isDetached ? -errno.EINVAL : PASS_THROUGH;
   })();
 }

@@ -10,15 +10,21 @@ import {
   onSignalSent,
   updateSignalDescriptors,
 } from '../world/signals.ts';
-import { PASS, type Outcome, type Process, type Task, type Thread } from '../world/thread.ts';
+import { PASS_THROUGH, type Outcome, type Process, type Task, type Thread } from '../world/thread.ts';
 import type { World } from '../world/world.ts';
-import { interruptedResult, quietHandler, stepHandler, untilReady, type HandlerTable } from './handler.ts';
+import {
+  interruptedResult,
+  quietHandler,
+  stepHandler,
+  waitUntilReady,
+  type HandlerTable,
+} from './handler.ts';
 import { signalMaskArgument, signalMaskAt } from './poll.ts';
 import { DESCRIPTOR_FLAGS, EVENTFD } from './timers.ts';
 
 const SIGTIMEDWAIT = syscallNumber('rt_sigtimedwait');
-const INFO_SIZE = 128;
-const EVERY_PROCESS = -1;
+const SIGINFO_SIZE = 128;
+const ALL_PROCESSES_PID = -1;
 const SA_NOCLDSTOP = 1;
 const [SI_SIGIO, SI_TIMER, SI_KERNEL] = [-5, -2, 0x80];
 
@@ -26,7 +32,7 @@ export const signalCalls: HandlerTable = {
   kill: stepHandler((thread, world) => {
     const [pid, signal] = [thread.int(0), thread.int(1)];
     // The tracer must not get the signal. It is the parent of the first process, and part of `kill(-1)`.
-    if (signal !== 0 && (pid === EVERY_PROCESS || pid === process.pid))
+    if (signal !== 0 && (pid === ALL_PROCESSES_PID || pid === process.pid))
       return world.refusals.refuse(thread, errno.EPERM);
     const all = [...world.threads.processes.values()];
     const group = pid === 0 ? sys.getpgid(thread.process.pid) : -pid;
@@ -41,11 +47,11 @@ export const signalCalls: HandlerTable = {
   }),
   // The seccomp filter stops this call only if it sets an action.
   rt_sigaction: quietHandler((thread, { jobs }) => {
-    if (thread.int(0) !== signals.SIGCHLD) return PASS;
+    if (thread.int(0) !== signals.SIGCHLD) return PASS_THROUGH;
     const flags = readLong(thread.memory.load(thread.arg(1), 16), 8);
     if ((flags & SA_NOCLDSTOP) === 0) jobs.noChildStopProcesses.delete(thread.process);
     else jobs.noChildStopProcesses.add(thread.process);
-    return PASS;
+    return PASS_THROUGH;
   }),
   rt_sigqueueinfo: stepHandler((thread, world) => sendToProcess(thread, world, thread.int(0))),
   pidfd_send_signal: stepHandler((thread, world) =>
@@ -55,18 +61,18 @@ export const signalCalls: HandlerTable = {
   'tgkill rt_tgsigqueueinfo': stepHandler((thread, world) =>
     world.threads.find(thread.int(1))?.process.pid === thread.int(0)
       ? sendToThread(thread, world, thread.int(1), thread.int(2))
-      : PASS,
+      : PASS_THROUGH,
   ),
   pause: stepHandler(function* (): Task {
     yield {};
-    return PASS;
+    return PASS_THROUGH;
   }),
   rt_sigsuspend: stepHandler(function* (thread): Task {
     if (thread.arg(0) !== 0) yield { blocked: signalMaskAt(thread, signalMaskArgument(thread, 0)) };
-    return PASS;
+    return PASS_THROUGH;
   }),
   rt_sigtimedwait: stepHandler(function* (thread, { clock, jobs }) {
-    if (thread.arg(0) === 0 || thread.arg(3) !== 8) return PASS;
+    if (thread.arg(0) === 0 || thread.arg(3) !== 8) return PASS_THROUGH;
     const until = thread.arg(2) === 0 ? Infinity : clock.deadlineAfter(thread.memory.duration(thread.arg(2)));
     // Check for a pending signal even if no process sent one, because the kernel raises some itself, such as SIGPIPE.
     thread.mayHaveSignal = true;
@@ -74,8 +80,8 @@ export const signalCalls: HandlerTable = {
     if ((yield wait) !== 'signal') return -errno.EAGAIN;
     const result = thread.execute({ 2: clock.zeroTimeoutAddress });
     if (result > 0 && thread.arg(1) !== 0) {
-      const info = thread.memory.load(thread.arg(1), INFO_SIZE);
-      jobs.correctInfo(thread.process, info);
+      const info = thread.memory.load(thread.arg(1), SIGINFO_SIZE);
+      jobs.rewriteSignalInfo(thread.process, info);
       thread.memory.store(thread.arg(1), info);
     }
     updateSignalDescriptors(thread.process);
@@ -103,10 +109,10 @@ function send(
   only?: Thread,
 ): Outcome | Task {
   const { threads, jobs } = world;
-  if (targets.length === 0 || signal === 0) return PASS;
+  if (targets.length === 0 || signal === 0) return PASS_THROUGH;
   if (signal === signals.SIGKILL) {
     for (const target of targets) if (target !== thread.process) threads.kill(target);
-    return targets.includes(thread.process) ? PASS : 0;
+    return targets.includes(thread.process) ? PASS_THROUGH : 0;
   }
   const receivers = targets.flatMap(({ threads: [first] }) => only ?? first ?? []);
   // The kernel gets SIGCONT and the stop signals only if a program wants to see them.
@@ -120,7 +126,7 @@ function send(
     if (!isUnseen) onSignalSent(target, only);
   }
   if (isUnseen) for (const receiver of stopped) jobs.stop(receiver.process, signal);
-  return thread.process.isStopped ? untilContinued(world) : result;
+  return thread.process.isStopped ? waitUntilContinued(world) : result;
 }
 
 function observesSigcont(thread: Thread): boolean {
@@ -129,7 +135,7 @@ function observesSigcont(thread: Thread): boolean {
 }
 
 /** The wait cannot end while the process is stopped. */
-function* untilContinued({ clock }: World): Task {
+function* waitUntilContinued({ clock }: World): Task {
   yield { until: clock.now, ignoresSignals: true };
   return 0;
 }
@@ -162,15 +168,15 @@ export function* readSignals(
   vectors: Vectors,
 ): Task {
   const { memory, process } = thread;
-  if (totalLength(vectors) < INFO_SIZE) return -errno.EINVAL;
+  if (totalLength(vectors) < SIGINFO_SIZE) return -errno.EINVAL;
   updateSignalDescriptors(process);
-  if (descriptor.isBlocking && (yield* untilReady({ descriptors: [[descriptor, POLLIN]] })) === 'signal')
+  if (descriptor.isBlocking && (yield* waitUntilReady({ descriptors: [[descriptor, POLLIN]] })) === 'signal')
     return interruptedResult(thread);
   const mask = Buffer.alloc(8);
   mask.writeBigUInt64LE((descriptor.substitute as SignalDescriptor).mask);
   const records: Buffer[] = [];
-  while ((records.length + 1) * INFO_SIZE <= totalLength(vectors)) {
-    const address = clock.placeInSharedPage(Buffer.alloc(INFO_SIZE), mask.length);
+  while ((records.length + 1) * SIGINFO_SIZE <= totalLength(vectors)) {
+    const address = clock.placeInSharedPage(Buffer.alloc(SIGINFO_SIZE), mask.length);
     if (
       thread.execute(
         { 0: clock.placeInSharedPage(mask), 1: address, 2: clock.zeroTimeoutAddress, 3: 8 },
@@ -178,8 +184,8 @@ export function* readSignals(
       ) < 0
     )
       break;
-    const info = memory.load(address, INFO_SIZE);
-    jobs.correctInfo(process, info);
+    const info = memory.load(address, SIGINFO_SIZE);
+    jobs.rewriteSignalInfo(process, info);
     records.push(toSignalfdInfo(info));
   }
   updateSignalDescriptors(process);
@@ -188,7 +194,7 @@ export function* readSignals(
 
 /** Converts a `siginfo_t` to a `signalfd_siginfo`. */
 function toSignalfdInfo(info: Buffer): Buffer {
-  const record = Buffer.alloc(INFO_SIZE);
+  const record = Buffer.alloc(SIGINFO_SIZE);
   const [signal, code] = [info.readInt32LE(), info.readInt32LE(8)];
   const isSpecific = code > 0 && code < SI_KERNEL;
   info.copy(record, 0, 0, 12); // number, error and code

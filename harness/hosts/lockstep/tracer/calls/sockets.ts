@@ -15,7 +15,7 @@ import {
   timeoutOf,
   socketTypeOf,
 } from '../world/sockets.ts';
-import { PASS, type Outcome, type Task, type Thread } from '../world/thread.ts';
+import { PASS_THROUGH, type Outcome, type Task, type Thread } from '../world/thread.ts';
 import type { World } from '../world/world.ts';
 import { interruptedResult, quietHandler, perOwnerState, stepHandler, type HandlerTable } from './handler.ts';
 import { TCP_OPTION } from './lists.ts';
@@ -23,10 +23,10 @@ import { TCP_OPTION } from './lists.ts';
 /** A large listen backlog, because a full queue drops handshakes, which the kernel would retry in real time. */
 const BACKLOG = 4096;
 const CONNECT_TIMEOUT = 127 * SECOND;
-const CONNECT_RETRY = 10 * MILLISECOND;
+const CONNECT_RETRY_INTERVAL = 10 * MILLISECOND;
 const SHUT_RD = 0;
 const TCP_INFO = 11;
-const MAX_ADDRESS = 128;
+const MAX_ADDRESS_LENGTH = 128;
 /** An address of family AF_UNIX without a name. */
 const UNNAMED_UNIX_ADDRESS = Buffer.of(1, 0);
 
@@ -40,13 +40,13 @@ export const socketCalls: HandlerTable = {
   bind: quietHandler((thread, world) => {
     const { network } = world;
     const [socket, address] = [thread.descriptor(0), addressOf(thread)];
-    if (address.equals(UNNAMED_UNIX_ADDRESS)) return bindToNextName(thread, world);
+    if (address.equals(UNNAMED_UNIX_ADDRESS)) return autobindUnixSocket(thread, world);
     if (!isInternet(address)) reserveTmpInodes(world);
-    if (socket?.kind !== 'socket' || !isInternet(address)) return PASS;
+    if (socket?.kind !== 'socket' || !isInternet(address)) return PASS_THROUGH;
     if (portOf(address) === 0) return network.bindToNextPort(socket, address);
     if (!socketTypeOf(socket).isStream)
       network.datagrams.freePort(thread.process.group.name, portOf(address));
-    return PASS;
+    return PASS_THROUGH;
   }),
   listen: stepHandler((thread, world) => {
     const { network } = world;
@@ -64,14 +64,14 @@ export const socketCalls: HandlerTable = {
   connect: stepHandler(connect),
   shutdown: stepHandler((thread, { network }) => {
     const [socket, how] = [thread.descriptor(0), thread.int(1)];
-    if (socket === undefined || how === SHUT_RD || !network.holdShutdown(socket, how)) return PASS;
+    if (socket === undefined || how === SHUT_RD || !network.holdShutdown(socket, how)) return PASS_THROUGH;
     // The shutdown of the sending side is delayed. Shut down the receiving side now, so that a local reader wakes up.
     return how === 1 ? 0 : thread.execute({ 1: SHUT_RD });
   }),
   // The seccomp filter stops this call only for the numbers in `TCP_OPTION`.
   setsockopt: quietHandler((thread, world) => {
     const socket = tcpSocketOf(thread);
-    if (socket === undefined || thread.int(4) < 4) return PASS;
+    if (socket === undefined || thread.int(4) < 4) return PASS_THROUGH;
     const isSet = thread.memory.load(thread.arg(3), 4).readInt32LE() !== 0;
     tcpOptionsOf(world).set(`${thread.int(2)} ${socket.inode}`, Number(isSet));
     return 0;
@@ -81,7 +81,7 @@ export const socketCalls: HandlerTable = {
       ? tcpSocketOf(thread)
       : undefined;
     if (socket !== undefined) return readTcpOption(thread, world, socket);
-    if (thread.int(1) !== IPPROTO_TCP || thread.int(2) !== TCP_INFO) return PASS;
+    if (thread.int(1) !== IPPROTO_TCP || thread.int(2) !== TCP_INFO) return PASS_THROUGH;
     const result = thread.execute();
     // Zero all of `tcp_info` except the connection state in its first byte, because the rest depends on real time.
     const length = result < 0 ? 0 : thread.memory.struct(thread.arg(4), 4).readInt32LE();
@@ -92,11 +92,11 @@ export const socketCalls: HandlerTable = {
 
 /** Returns no bytes if the address is too long, which the kernel reports. */
 function addressOf(thread: Thread): Buffer {
-  return thread.memory.read(thread.arg(1), thread.int(2) > MAX_ADDRESS ? 0 : thread.int(2));
+  return thread.memory.read(thread.arg(1), thread.int(2) > MAX_ADDRESS_LENGTH ? 0 : thread.int(2));
 }
 
 /** Binds a local socket to an abstract name, which the kernel would choose at random. */
-function bindToNextName(thread: Thread, { clock }: World): number {
+function autobindUnixSocket(thread: Thread, { clock }: World): number {
   for (let number = 1; ; number++) {
     const address = Buffer.concat([
       UNNAMED_UNIX_ADDRESS,
@@ -133,28 +133,28 @@ function readTcpOption(thread: Thread, world: World, socket: Descriptor): number
 function connect(thread: Thread, world: World): Outcome | Task {
   const { network } = world;
   const [socket, address] = [thread.descriptor(0), addressOf(thread)];
-  if (socket?.kind !== 'socket' || !isInternet(address)) return PASS;
+  if (socket?.kind !== 'socket' || !isInternet(address)) return PASS_THROUGH;
   network.ensurePort(socket);
-  if (!socketTypeOf(socket).isStream) return PASS;
-  if (network.isOutside(address)) return -errno.ENETUNREACH;
+  if (!socketTypeOf(socket).isStream) return PASS_THROUGH;
+  if (network.isExternalAddress(address)) return -errno.ENETUNREACH;
   sendAtOnce(socket);
   const link = network.links.linkToAddress(
     address,
     socket,
     thread.isDriver ? CLIENTS : thread.process.group.name,
   );
-  if (link === undefined) return PASS;
+  if (link === undefined) return PASS_THROUGH;
   network.countHandshake(link);
   const obstacle = network.cutModeEitherWay(link);
   if (obstacle === undefined && network.moments.isWatched(thread, 'connect'))
-    return connectWatched(thread, world, socket);
-  if (obstacle !== 'stall') return obstacle === undefined ? PASS : -errno.ECONNREFUSED;
+    return connectAndReportMoment(thread, world, socket);
+  if (obstacle !== 'stall') return obstacle === undefined ? PASS_THROUGH : -errno.ECONNREFUSED;
   return socket.isBlocking
     ? connectWhenHealed(thread, world, socket, address, link)
     : network.connectLater(socket, address, link);
 }
 
-function* connectWatched(thread: Thread, { network }: World, socket: Descriptor): Task {
+function* connectAndReportMoment(thread: Thread, { network }: World, socket: Descriptor): Task {
   const result = thread.execute();
   if (result === 0 || result === -errno.EINPROGRESS)
     yield* network.moments.onEstablished(thread, socket, 'connect');
@@ -176,8 +176,8 @@ function* connectWhenHealed(
     if (clock.now >= until && timeout < CONNECT_TIMEOUT)
       return socket.withoutBlocking(() => network.connectLater(socket, address, link));
     if (clock.now >= until) return -errno.ETIMEDOUT;
-    if ((yield { until: clock.deadlineAfter(CONNECT_RETRY) }) === 'signal')
+    if ((yield { until: clock.deadlineAfter(CONNECT_RETRY_INTERVAL) }) === 'signal')
       return interruptedResult(thread, timeout);
   }
-  return network.cutModeEitherWay(link) === undefined ? PASS : -errno.ECONNREFUSED;
+  return network.cutModeEitherWay(link) === undefined ? PASS_THROUGH : -errno.ECONNREFUSED;
 }

@@ -4,7 +4,7 @@ import { errno, POLLIN, POLLOUT, sys } from '../kernel/libc.ts';
 import { encodeLongs, readLong } from '../kernel/memory.ts';
 import type { Descriptor } from '../world/descriptors.ts';
 import { socketTypeOf } from '../world/sockets.ts';
-import { PASS, type Outcome, type Task, type Thread } from '../world/thread.ts';
+import { PASS_THROUGH, type Outcome, type Task, type Thread } from '../world/thread.ts';
 import type { World } from '../world/world.ts';
 import { fileOffsetOf } from './direct.ts';
 import { writeFile } from './durability.ts';
@@ -13,7 +13,7 @@ import {
   interruptedResult,
   stepHandler,
   serveNestedCall,
-  untilReady,
+  waitUntilReady,
   type HandlerTable,
 } from './handler.ts';
 import { writeSome, writeStream } from './streams.ts';
@@ -44,23 +44,23 @@ export const spliceCalls: HandlerTable = {
     const { source, target } = move;
     if (target.kind === 'pipe')
       return retryUntilTransferred(thread, move, 0, () => attemptTransfer(thread, move));
-    if (source.kind !== 'file') return PASS;
+    if (source.kind !== 'file') return PASS_THROUGH;
     if (target.kind === 'file') return copyFile(thread, world, move);
     return isStream(target) ? sendFile(thread, world, move) : attemptTransfer(thread, move);
   }),
   copy_file_range: stepHandler((thread, world) => {
-    const move = parseTransfer(thread, world, 0, 2, pointersOf(thread));
+    const move = parseTransfer(thread, world, 0, 2, offsetPointerArguments(thread));
     if (typeof move !== 'object') return move;
     return move.source.kind === 'file' && move.target.kind === 'file' && thread.int(5) === 0
       ? copyFile(thread, world, move)
-      : PASS;
+      : PASS_THROUGH;
   }),
   splice: stepHandler((thread, world) => {
-    const [move, flags] = [parseTransfer(thread, world, 0, 2, pointersOf(thread)), thread.int(5)];
+    const [move, flags] = [parseTransfer(thread, world, 0, 2, offsetPointerArguments(thread)), thread.int(5)];
     if (typeof move !== 'object') return move;
     const { source, target, sourcePointer, targetPointer } = move;
     const isValid = (flags & ~SPLICE_F.all) === 0 && (source.kind !== 'pipe' || sourcePointer === 0);
-    if (!isValid || (source.kind !== 'pipe' && target.kind !== 'pipe')) return PASS;
+    if (!isValid || (source.kind !== 'pipe' && target.kind !== 'pipe')) return PASS_THROUGH;
     if (target.kind === 'file')
       return retryUntilTransferred(thread, move, flags, () => spliceToFile(thread, world, move));
     if (target.kind === 'socket' && isStream(target) && targetPointer === 0)
@@ -79,18 +79,18 @@ export const spliceCalls: HandlerTable = {
   }),
   vmsplice: stepHandler(function* (thread, { externalInodes, refusals }) {
     const [pipe, flags] = [thread.descriptor(0), thread.int(3)];
-    if (pipe?.kind !== 'pipe' || (flags & SPLICE_F.nonblock) !== 0) return PASS;
+    if (pipe?.kind !== 'pipe' || (flags & SPLICE_F.nonblock) !== 0) return PASS_THROUGH;
     if (externalInodes.has(pipe.inode)) return refusals.refuse(thread, errno.EINVAL);
     for (;;) {
       const result = thread.execute({ 3: flags | SPLICE_F.nonblock });
       if (result !== -errno.EAGAIN) return result;
-      const wakeup = yield* untilReady({ descriptors: [[pipe, pipe.isWritable ? POLLOUT : POLLIN]] });
+      const wakeup = yield* waitUntilReady({ descriptors: [[pipe, pipe.isWritable ? POLLOUT : POLLIN]] });
       if (wakeup === 'signal') return interruptedResult(thread);
     }
   }),
 };
 
-const pointersOf = (thread: Thread) =>
+const offsetPointerArguments = (thread: Thread) =>
   ({ sourcePointer: thread.arg(1), targetPointer: thread.arg(3), lengthArgument: 4 }) as const;
 
 const isStream = (target: Descriptor): boolean =>
@@ -106,7 +106,7 @@ function parseTransfer(
 ): Transfer | Outcome {
   const [source, target] = [thread.descriptor(sourceAt), thread.descriptor(targetAt)];
   if (source?.isReadable !== true || target?.isWritable !== true || thread.arg(rest.lengthArgument) === 0)
-    return PASS;
+    return PASS_THROUGH;
   // After this error, programs use `read` and `write`, through which random bytes follow the seed.
   if (source.kind === 'random' || externalInodes.has(target.inode))
     return refusals.refuse(thread, errno.EINVAL);
@@ -140,7 +140,7 @@ function retryUntilTransferred(
             [source, target].some((each) => each.kind === 'pipe' && !each.isBlocking);
           if (!side.isBlocking || (side.kind === 'pipe' && isPipeNonblocking)) return result;
           if (side.isReady(events)) return result;
-          if ((yield* untilReady({ descriptors: [[side, events]] })) === 'signal')
+          if ((yield* waitUntilReady({ descriptors: [[side, events]] })) === 'signal')
             return interruptedResult(thread);
         }
       })(),
@@ -153,7 +153,10 @@ function offsetOf({ memory }: Thread, file: Descriptor, pointer: number): number
 }
 
 /** Returns the bytes that the call would take from its source, a file. */
-function upcomingBytes(thread: Thread, { source, target, sourcePointer, lengthArgument }: Transfer): Buffer {
+function peekSourceBytes(
+  thread: Thread,
+  { source, target, sourcePointer, lengthArgument }: Transfer,
+): Buffer {
   const offset = offsetOf(thread, source, sourcePointer);
   const [wanted, { size }] = [thread.arg(lengthArgument), fstatSync(source.fd)];
   // Files in `/proc` have no size.
@@ -175,8 +178,8 @@ function peekPipe({ fd }: Descriptor, length: number): Buffer | number {
 }
 
 function copyFile(thread: Thread, world: World, move: Transfer): Outcome | Task {
-  const bytes = upcomingBytes(thread, move);
-  return bytes.length === 0 ? PASS : runAsFileWrite(thread, world, move, bytes);
+  const bytes = peekSourceBytes(thread, move);
+  return bytes.length === 0 ? PASS_THROUGH : runAsFileWrite(thread, world, move, bytes);
 }
 
 function spliceToFile(thread: Thread, world: World, move: Transfer): number | Task<number> {
@@ -196,7 +199,7 @@ function runAsFileWrite(
   const offset = offsetOf(thread, target, targetPointer);
   world.log.hashWrittenBytes(bytes);
   return serveNestedCall(thread, thread.syscall, { [lengthArgument]: bytes.length }, () =>
-    offset < 0 ? PASS : writeFile(thread, world, target, bytes.length, { offset }),
+    offset < 0 ? PASS_THROUGH : writeFile(thread, world, target, bytes.length, { offset }),
   );
 }
 
@@ -214,7 +217,7 @@ function spliceToSocket(thread: Thread, world: World, move: Transfer): number {
 function* sendFile(thread: Thread, world: World, move: Transfer): Task {
   const { source, target, sourcePointer } = move;
   const offset = offsetOf(thread, source, sourcePointer);
-  const bytes = upcomingBytes(thread, move);
+  const bytes = peekSourceBytes(thread, move);
   if (bytes.length === 0 || thread.arg(3) < 0) return attemptTransfer(thread, move);
   const sent = yield* keepOpenDuring(source, writeStream(thread, world, target, bytes));
   if (typeof sent !== 'number' || sent < 0) return sent;

@@ -7,9 +7,9 @@ import { totalLength } from '../kernel/memory.ts';
 import { MILLISECOND } from '../world/clock.ts';
 import type { Descriptor } from '../world/descriptors.ts';
 import { MSG_DONTWAIT, send, timeoutOf, socketTypeOf } from '../world/sockets.ts';
-import { PASS, type Outcome, type Task, type Thread } from '../world/thread.ts';
+import { PASS_THROUGH, type Outcome, type Task, type Thread } from '../world/thread.ts';
 import type { World } from '../world/world.ts';
-import { keepOpenDuring, interruptedResult, untilUsable } from './handler.ts';
+import { keepOpenDuring, interruptedResult, waitForDescriptor } from './handler.ts';
 import { SENDMSG, transferPart, type MessageHeader } from './messages.ts';
 
 /** A pipe that is writable takes this many bytes without blocking, and a local stream socket half as many. */
@@ -25,14 +25,14 @@ export function writeExternal(descriptor: Descriptor, bytes: Buffer): Outcome {
     const written = sys.write(descriptor.fd, bytes.subarray(done), bytes.length - done);
     if (written === -errno.EAGAIN) descriptor.isReady(POLLOUT, -1);
     else if (written >= 0) done += written;
-    else if (written !== -errno.EINTR) return PASS;
+    else if (written !== -errno.EINTR) return PASS_THROUGH;
   }
-  return bytes.length === 0 ? PASS : bytes.length;
+  return bytes.length === 0 ? PASS_THROUGH : bytes.length;
 }
 
 export function writeDevice(thread: Thread, world: World, device: Descriptor): Outcome | Task {
   if (device.substitute !== undefined) return -errno.EINVAL;
-  if (!device.isBlocking || !device.isEventfd) return PASS;
+  if (!device.isBlocking || !device.isEventfd) return PASS_THROUGH;
   return writeInParts(thread, world, device, { length: 0, flags: 0 }, () =>
     device.withoutBlocking(() => thread.execute()),
   );
@@ -59,7 +59,7 @@ export function* writeStream(
     ? write(bytes)
     : keepOpenDuring(stream, writeWithInterruption(pause, bytes, write));
   // Let the kernel run the call, so that the thread also gets SIGPIPE.
-  return outcome === -errno.EPIPE && !stream.isDetached ? PASS : outcome;
+  return outcome === -errno.EPIPE && !stream.isDetached ? PASS_THROUGH : outcome;
 }
 
 /** Writes the first `after` bytes, runs `task`, and writes the rest. */
@@ -97,7 +97,7 @@ export function sendInThread(
   const { vectors } = envelope;
   const length = totalLength(vectors);
   const fits = socketTypeOf(socket).isStream && length <= PIPE_BUF / 2;
-  if (!isBlocking(socket, flags) || (fits && socket.isReady(POLLOUT))) return PASS;
+  if (!isBlocking(socket, flags) || (fits && socket.isReady(POLLOUT))) return PASS_THROUGH;
   return writeInParts(thread, world, socket, { length, flags }, (done) => {
     if (socket.isDetached) return -errno.EBADF;
     if (done === 0) return socket.withoutBlocking(() => thread.execute());
@@ -126,7 +126,7 @@ function* writeInParts(
       // A datagram socket can be writable although the receiver's queue is full, and an eventfd for a smaller count.
       const wakeup = target.isReady(POLLOUT)
         ? yield { until: Math.min(until, clock.deadlineAfter(MILLISECOND)) }
-        : yield* untilUsable(target, POLLOUT, until);
+        : yield* waitForDescriptor(target, POLLOUT, until);
       if (wakeup === 'signal') return done > 0 ? done : interruptedResult(thread, until);
       if (wakeup === 'timeout' && clock.now >= until) return done > 0 ? done : -errno.EAGAIN;
     }

@@ -6,7 +6,7 @@ import { errno, sys } from '../kernel/libc.ts';
 import { encodeInts, type Vectors } from '../kernel/memory.ts';
 import type { Descriptor } from '../world/descriptors.ts';
 import { peerAddressOf, socketTypeOf } from '../world/sockets.ts';
-import { PASS, type Outcome, type Task, type Thread } from '../world/thread.ts';
+import { PASS_THROUGH, type Outcome, type Task, type Thread } from '../world/thread.ts';
 import type { World } from '../world/world.ts';
 import { sendSubstitutes } from './descriptors.ts';
 import { isDirect, isMisaligned, fileOffsetOf } from './direct.ts';
@@ -26,7 +26,7 @@ import { sendInThread, writeDevice, writeExternal, writeStream } from './streams
 
 const RWF = { dataSync: 2, sync: 4, noWait: 8, append: 16 } as const;
 const [MSG_OOB, MSG_DONTWAIT] = [1, 0x40];
-const MAX_ADDRESS = 128;
+const MAX_ADDRESS_LENGTH = 128;
 
 interface Message extends MessageHeader {
   /** The flags of `send`. */
@@ -69,7 +69,7 @@ export const writeCalls: HandlerTable = {
       if (sent < 0) return done > 0 ? done : sent;
       thread.memory.store(header + MMSGHDR_LAYOUT.result, encodeInts(sent));
     }
-    return count === 0 ? PASS : count;
+    return count === 0 ? PASS_THROUGH : count;
   }),
 };
 
@@ -86,7 +86,7 @@ export function writeWithFlags(thread: Thread, world: World): Outcome | Task {
 }
 
 function sendMessage(thread: Thread, world: World): Outcome | Task {
-  if (thread.descriptor(0)?.kind !== 'socket') return PASS;
+  if (thread.descriptor(0)?.kind !== 'socket') return PASS_THROUGH;
   const envelope = readMessageHeader(thread, thread.arg(1));
   if (envelope.controlLength !== 0)
     sendSubstitutes(thread.process, world, passedDescriptors(controlMessages(thread, envelope)));
@@ -94,20 +94,20 @@ function sendMessage(thread: Thread, world: World): Outcome | Task {
 }
 
 function send(thread: Thread, world: World, message: Message): Outcome | Task {
-  return thread.descriptor(0)?.kind === 'socket' ? write(thread, world, message) : PASS;
+  return thread.descriptor(0)?.kind === 'socket' ? write(thread, world, message) : PASS_THROUGH;
 }
 
 function bytesOf({ memory }: Thread, vectors: Vectors): Buffer {
-  const parts = vectors.map(([address, length]) => memory.loadSome(address, length));
+  const parts = vectors.map(([address, length]) => memory.loadReadablePrefix(address, length));
   const end = parts.findIndex((part, index) => part.length < vectors[index]![1]);
   return parts.length === 1 ? parts[0]! : Buffer.concat(end < 0 ? parts : parts.slice(0, end + 1));
 }
 
 function write(thread: Thread, world: World, message: Message): Outcome | Task {
   const descriptor = thread.descriptor(0);
-  if (descriptor === undefined || (thread.isDriver && descriptor.kind === 'file')) return PASS;
+  if (descriptor === undefined || (thread.isDriver && descriptor.kind === 'file')) return PASS_THROUGH;
   const { kind } = descriptor;
-  if (kind === 'file' ? (message.offset ?? 0) < 0 : message.offset !== undefined) return PASS;
+  if (kind === 'file' ? (message.offset ?? 0) < 0 : message.offset !== undefined) return PASS_THROUGH;
   const isExternal = world.externalInodes.has(descriptor.inode);
   if (!isExternal && (kind === 'other' || kind === 'random' || kind === 'folder'))
     return writeDevice(thread, world, descriptor);
@@ -120,7 +120,7 @@ function write(thread: Thread, world: World, message: Message): Outcome | Task {
   if (kind === 'file') return writeRegular(thread, world, descriptor, bytes, message);
   if (isExternal) return writeExternal(descriptor, bytes);
   if (kind === 'socket') return writeSocket(thread, world, descriptor, bytes, message);
-  return bytes.length === 0 ? PASS : writeStream(thread, world, descriptor, bytes, message.flags);
+  return bytes.length === 0 ? PASS_THROUGH : writeStream(thread, world, descriptor, bytes, message.flags);
 }
 
 function writeRegular(
@@ -133,7 +133,7 @@ function writeRegular(
   // While a lock that the whole machine shares is held, the kernel restarts a write to a network setting. The thread
   // would then take an extra step, so the tracer writes for it.
   if (file.isInProc && file.path.startsWith('/proc/sys/net/')) return sys.write(file.fd, bytes, bytes.length);
-  if (bytes.length === 0 || !file.isWritable) return PASS;
+  if (bytes.length === 0 || !file.isWritable) return PASS_THROUGH;
   if (isDirect(file)) {
     const offset =
       (file.flags & constants.O_APPEND) === 0
@@ -154,7 +154,7 @@ function writeSocket(
   const { isInternet, isStream } = socketTypeOf(socket);
   const { flags = 0, controlLength = 0 } = message;
   if (isInternet && !isStream) return sendDatagram(thread, world, socket, bytes, message);
-  if (isStream && bytes.length === 0) return PASS;
+  if (isStream && bytes.length === 0) return PASS_THROUGH;
   // A local socket records who has sent each message, so the tracer sends only for the driver, which is faster.
   const mayStandIn = isInternet || (thread.isDriver && isStream && controlLength === 0);
   return mayStandIn && (flags & MSG_OOB) === 0
@@ -170,9 +170,11 @@ function sendDatagram(
   { name = 0, nameLength = 0 }: MessageHeader,
 ): Outcome {
   network.ensurePort(socket);
-  const to = name === 0 ? undefined : thread.memory.read(name, Math.min(nameLength, MAX_ADDRESS));
+  const to = name === 0 ? undefined : thread.memory.read(name, Math.min(nameLength, MAX_ADDRESS_LENGTH));
   const address = to !== undefined && to.length >= 16 ? to : peerAddressOf(socket);
-  if (address !== undefined && network.isOutside(address)) return -errno.ENETUNREACH;
+  if (address !== undefined && network.isExternalAddress(address)) return -errno.ENETUNREACH;
   const owner = thread.isDriver ? CLIENTS : thread.process.group.name;
-  return address !== undefined && network.takeDatagram(socket, bytes, address, owner) ? bytes.length : PASS;
+  return address !== undefined && network.takeDatagram(socket, bytes, address, owner)
+    ? bytes.length
+    : PASS_THROUGH;
 }

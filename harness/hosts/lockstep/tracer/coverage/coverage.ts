@@ -15,7 +15,7 @@ import { coversFile, coversProgram } from './scope.ts';
  * Removing a breakpoint costs much less than hitting it, so a process loses those that other processes have hit. That
  * requires a scan of its mappings, which is worth it for this many.
  */
-const MIN_REMOVED = 32;
+const MIN_REMOVAL_BATCH = 32;
 
 interface SpaceState {
   readonly isIncluded: boolean;
@@ -52,7 +52,7 @@ export class Coverage implements Probe {
       this.#spaces.set(space, (state = { isIncluded, path, version: -1, hits: 0 }));
     }
     if (!state.isIncluded || this.#clock.now < this.#startTime) return;
-    if (state.version === space.version && this.#hits - state.hits < MIN_REMOVED) return;
+    if (state.version === space.version && this.#hits - state.hits < MIN_REMOVAL_BATCH) return;
     [state.version, state.hits] = [space.version, this.#hits];
     for (const file of space.scan(coversFile)) {
       const path = file.path === space.executable ? state.path : file.path;

@@ -1,7 +1,7 @@
 /** Carries out a debugger's orders. At a stop it blocks the tracer, so no thread runs and no virtual time passes. */
 import {
-  END,
-  type DebugOrder,
+  END_POSITION,
+  type DebugCommand,
   type DebugQueries,
   type DebugReport,
   type StopReport,
@@ -16,11 +16,11 @@ import { CRASH_SIGNALS } from '../world/signals.ts';
 import type { Thread } from '../world/thread.ts';
 import { UnsupportedError, type World } from '../world/world.ts';
 import { Channel } from './channel.ts';
-import { Journey } from './journey.ts';
+import { ReplayNavigator } from './journey.ts';
 import { Programs } from './programs.ts';
 import { createQueries } from './queries.ts';
 import { Stepper, type ThreadEvent, type WantedEvents } from './stepper.ts';
-import { Trail, type MoveKind } from './trail.ts';
+import { PositionTracker, type MoveKind } from './trail.ts';
 
 const NO_EVENTS: WantedEvents = { breakpoints: new Set(), watches: [], isStepping: false };
 const SIGNAL_MOVE: MoveKind = { kind: 'signal' };
@@ -34,7 +34,7 @@ export class Debuggee implements Tool {
   readonly #channel: Channel;
   readonly #programs: Programs;
   readonly #queries: DebugQueries;
-  readonly #trail = new Trail();
+  readonly #positionTracker = new PositionTracker();
   readonly #stepper = new Stepper({
     wantedEvents: (thread) => this.#wantedEvents(thread),
     onEvent: (...args) => this.#onEvent(...args),
@@ -43,8 +43,8 @@ export class Debuggee implements Tool {
     Thread,
     { readonly last: Stretch; readonly previous: Stretch | undefined }
   >();
-  #debugOrder: DebugOrder = { kind: 'finish' };
-  #journey: Journey | undefined;
+  #debugCommand: DebugCommand = { kind: 'finish' };
+  #navigator: ReplayNavigator | undefined;
   #traps = NO_EVENTS;
   /** The thread of the current stretch, and the last one that was debugged. */
   #currentThread: Thread | undefined;
@@ -71,7 +71,7 @@ export class Debuggee implements Tool {
     this.#currentThread = undefined;
     if (thread.isDriver) return;
     this.#poll();
-    const [trail, order, journey] = [this.#trail, this.#debugOrder, this.#journey];
+    const [trail, order, journey] = [this.#positionTracker, this.#debugCommand, this.#navigator];
     trail.beginStretch(this.#world.log.steps + 1);
     this.#programs.recordPosition(thread, trail.position);
     const hasReached = order.kind === 'seek' && this.#hasReached(order);
@@ -104,22 +104,26 @@ export class Debuggee implements Tool {
 
   onSignal(thread: Thread, signal: number): void {
     if (thread.isDriver || !CRASH_SIGNALS.includes(signal)) return;
-    this.#trail.count(SIGNAL_MOVE);
-    this.#programs.recordPosition(thread, this.#trail.positionOf(SIGNAL_MOVE));
+    this.#positionTracker.count(SIGNAL_MOVE);
+    this.#programs.recordPosition(thread, this.#positionTracker.positionOf(SIGNAL_MOVE));
     if (thread !== this.#currentThread) return;
-    const order = this.#debugOrder;
-    this.#journey?.onEvent(thread, [SIGNAL_MOVE], { address: undefined, isInstruction: false, watches: [] });
+    const order = this.#debugCommand;
+    this.#navigator?.onEvent(thread, [SIGNAL_MOVE], {
+      address: undefined,
+      isInstruction: false,
+      watches: [],
+    });
     const isWanted = order.kind === 'resume' && !order.passed.includes(signal) && this.#mayStop(thread);
-    if (isWanted) this.#trail.endMove(SIGNAL_MOVE);
-    if (isWanted || this.#journey?.hasArrived === true) this.#stop(thread, 'signal', { signal });
+    if (isWanted) this.#positionTracker.endMove(SIGNAL_MOVE);
+    if (isWanted || this.#navigator?.hasArrived === true) this.#stop(thread, 'signal', { signal });
   }
 
   onEnd(end: TracerEnd): void {
     this.#hasEnded = true;
     this.#currentThread = undefined;
     if (this.#isClosed) return;
-    const order = this.#debugOrder;
-    if (order.kind === 'go to' && order.position.step !== END.step) return this.#reportMissed();
+    const order = this.#debugCommand;
+    if (order.kind === 'go to' && order.position.step !== END_POSITION.step) return this.#reportMissed();
     // After a deadlock, a timeout or a spin, the threads show the failure.
     if (end.kind !== 'exited' && end.kind !== 'killed' && order.kind !== 'finish') {
       this.#programs.chooseBusiest();
@@ -130,20 +134,20 @@ export class Debuggee implements Tool {
     this.#channel.send({ kind: 'ended', end, programs: this.#programs.seenPrograms } satisfies DebugReport);
   }
 
-  #hasReached({ moment }: DebugOrder & { readonly kind: 'seek' }): boolean {
-    if ('step' in moment) return this.#trail.stretch.step >= moment.step;
+  #hasReached({ moment }: DebugCommand & { readonly kind: 'seek' }): boolean {
+    if ('step' in moment) return this.#positionTracker.stretch.step >= moment.step;
     return this.#world.clock.now > moment.time * MILLISECOND + TIME_ROUNDING_NS;
   }
 
   #wantedEvents(thread: Thread): WantedEvents {
-    const order = this.#debugOrder;
-    if (order.kind !== 'resume') return this.#journey?.wantedEvents ?? NO_EVENTS;
+    const order = this.#debugCommand;
+    if (order.kind !== 'resume') return this.#navigator?.wantedEvents ?? NO_EVENTS;
     if (!this.#mayStop(thread)) return NO_EVENTS;
     return order.stepped === thread.tid ? { ...this.#traps, isStepping: true } : this.#traps;
   }
 
   #mayStop({ tid }: Thread): boolean {
-    const only = this.#debugOrder.kind === 'resume' ? this.#debugOrder.only : undefined;
+    const only = this.#debugCommand.kind === 'resume' ? this.#debugCommand.only : undefined;
     return only === undefined || only === tid || this.#world.threads.find(only) === undefined;
   }
 
@@ -154,16 +158,16 @@ export class Debuggee implements Tool {
       ...watches.map((watch) => ({ kind: 'watch', watch }) as const),
       ...(address === undefined ? [] : [{ kind: 'address', address } as const]),
     ];
-    for (const kind of kinds) this.#trail.count(kind);
-    if (this.#journey !== undefined) {
-      this.#journey.onEvent(thread, kinds, event);
-      if (this.#journey.hasArrived) this.#stop(thread, 'arrived');
+    for (const kind of kinds) this.#positionTracker.count(kind);
+    if (this.#navigator !== undefined) {
+      this.#navigator.onEvent(thread, kinds, event);
+      if (this.#navigator.hasArrived) this.#stop(thread, 'arrived');
       else this.#poll();
       return;
     }
     const isHit = this.#wantedEvents(thread).breakpoints.has(address ?? -1);
     if (!isInstruction && !isHit && watches.length === 0) return;
-    this.#trail.endMove(kinds[0]!);
+    this.#positionTracker.endMove(kinds[0]!);
     this.#stop(thread, watches.length > 0 ? 'watch' : isInstruction ? 'instruction' : 'breakpoint', {
       watch: watches[0],
     });
@@ -180,15 +184,15 @@ export class Debuggee implements Tool {
       kind: 'stop',
       reason,
       ...details,
-      position: reason === 'end' ? END : this.#trail.position,
+      position: reason === 'end' ? END_POSITION : this.#positionTracker.position,
       pid: thread.process.pid,
       tid: thread.tid,
       executable: this.#programs.executable!,
       time: clock.now / MILLISECOND,
       steps: log.steps,
       hash: this.#hash,
-      hits: this.#journey?.hits ?? [],
-      instructions: this.#journey?.instructions ?? 0,
+      hits: this.#navigator?.hits ?? [],
+      instructions: this.#navigator?.instructions ?? 0,
     } satisfies DebugReport);
     if (reason === 'signal') this.#stepper.recordStopAddress(thread);
     this.#answerQueries();
@@ -199,7 +203,7 @@ export class Debuggee implements Tool {
     const previous = this.#lastDebuggedThread && this.#stretches.get(this.#lastDebuggedThread)?.previous;
     this.#channel.send({
       kind: 'missed',
-      instructions: this.#journey?.instructions ?? 0,
+      instructions: this.#navigator?.instructions ?? 0,
       previous,
     } satisfies DebugReport);
     while (!this.#isClosed) this.#answerQueries();
@@ -213,8 +217,9 @@ export class Debuggee implements Tool {
       if ('query' in request)
         this.#channel.send(Reflect.apply(this.#queries[request.query], undefined, request.args));
       if (!('order' in request)) continue;
-      const order = (this.#debugOrder = request.order);
-      this.#journey = order.kind === 'go to' ? new Journey(order, this.#trail) : undefined;
+      const order = (this.#debugCommand = request.order);
+      this.#navigator =
+        order.kind === 'go to' ? new ReplayNavigator(order, this.#positionTracker) : undefined;
       if (order.kind === 'resume')
         this.#traps = { ...NO_EVENTS, ...order.traps, breakpoints: new Set(order.traps.breakpoints) };
       return;

@@ -3,31 +3,31 @@ import {
   MAX_HITS,
   type TrapHit,
   type Move,
-  type DebugOrder,
+  type DebugCommand,
   type WatchedRange,
 } from '../../debug-protocol.ts';
 import type { Thread } from '../world/thread.ts';
 import type { ThreadEvent, WantedEvents } from './stepper.ts';
-import { compareStretches, keyOf, type MoveKind, type Trail } from './trail.ts';
+import { compareStretches, keyOf, type MoveKind, type PositionTracker } from './trail.ts';
 
 /** A thread that hits a breakpoint this often in a row with the same registers waits in a loop. */
-const MAX_REPEATS = 200;
+const MAX_REPEATED_HITS = 200;
 
-export class Journey {
+export class ReplayNavigator {
   readonly hits: TrapHit[] = [];
   /** The instructions of the last move, if they are counted. */
   instructions = 0;
-  readonly #order: DebugOrder & { readonly kind: 'go to' };
-  readonly #trail: Trail;
+  readonly #command: DebugCommand & { readonly kind: 'go to' };
+  readonly #positionTracker: PositionTracker;
   #moves: readonly Move[];
   #breakpoints = new Set<number>();
   #wantedEvents: WantedEvents | undefined;
   #isLastStretch = false;
   readonly #repeatedHits = new Map<number, { readonly registers: string; readonly count: number }>();
 
-  constructor(order: DebugOrder & { readonly kind: 'go to' }, trail: Trail) {
-    this.#order = order;
-    this.#trail = trail;
+  constructor(order: DebugCommand & { readonly kind: 'go to' }, trail: PositionTracker) {
+    this.#command = order;
+    this.#positionTracker = trail;
     this.#moves = order.position.moves;
   }
 
@@ -36,12 +36,12 @@ export class Journey {
   }
 
   get hasMissed(): boolean {
-    return compareStretches(this.#trail.stretch, this.#order.position) > 0;
+    return compareStretches(this.#positionTracker.stretch, this.#command.position) > 0;
   }
 
   get wantedEvents(): WantedEvents {
     const [move] = this.#isLastStretch ? this.#moves : [];
-    const { traps, counts = false } = this.#order;
+    const { traps, counts = false } = this.#command;
     const watches = [...(move?.kind === 'watch' ? [move.watch] : []), ...(traps?.watches ?? [])];
     return (this.#wantedEvents ??= {
       breakpoints: new Set([...this.#breakpoints, ...(move?.kind === 'address' ? [move.address] : [])]),
@@ -52,12 +52,12 @@ export class Journey {
 
   /** Call at the start of each stretch of a debugged thread. */
   beginStretch(address: number): void {
-    this.#isLastStretch = compareStretches(this.#trail.stretch, this.#order.position) === 0;
-    this.#breakpoints = new Set(this.#order.traps?.breakpoints);
+    this.#isLastStretch = compareStretches(this.#positionTracker.stretch, this.#command.position) === 0;
+    this.#breakpoints = new Set(this.#command.traps?.breakpoints);
     this.#wantedEvents = undefined;
     this.#repeatedHits.clear();
     if (!this.hasArrived && this.#breakpoints.has(address))
-      this.#recordHit({ position: this.#trail.position });
+      this.#recordHit({ position: this.#positionTracker.position });
   }
 
   /** `events` are the ways to name what has happened, best first. The trail has counted them. */
@@ -66,7 +66,7 @@ export class Journey {
     events: readonly MoveKind[],
     { address, isInstruction, watches }: ThreadEvent,
   ): void {
-    const trail = this.#trail;
+    const trail = this.#positionTracker;
     const [move] = this.#isLastStretch ? this.#moves : [];
     const isMoveOver = move !== undefined && trail.countOf(move) === move.count;
     const isLast = isMoveOver && this.#moves.length === 1;
@@ -84,7 +84,7 @@ export class Journey {
 
   #isWatchRequested({ address, length }: WatchedRange): boolean {
     return (
-      this.#order.traps?.watches.some((each) => each.address === address && each.length === length) === true
+      this.#command.traps?.watches.some((each) => each.address === address && each.length === length) === true
     );
   }
 
@@ -97,7 +97,7 @@ export class Journey {
     const [registers, last] = [thread.snapshot(), this.#repeatedHits.get(address)];
     const count = registers === last?.registers ? last.count + 1 : 1;
     this.#repeatedHits.set(address, { registers, count });
-    if (count < MAX_REPEATS) return;
+    if (count < MAX_REPEATED_HITS) return;
     this.#breakpoints.delete(address);
     this.#wantedEvents = undefined;
   }

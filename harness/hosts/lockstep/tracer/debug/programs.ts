@@ -42,7 +42,11 @@ export class Programs {
     const executable = this.#executableOf(process);
     this.#seenPrograms.set(executable, { executable, last, stretches: this.#stretchesOf(executable) + 1 });
     const { program } = this.#target;
-    if (this.executable === undefined && program !== undefined && isNamed(process, executable, program))
+    if (
+      this.executable === undefined &&
+      program !== undefined &&
+      matchesProgramName(process, executable, program)
+    )
       this.executable = executable;
   }
 
@@ -76,7 +80,7 @@ export class Programs {
 }
 
 /** The command's name differs from the executable's if it is a link, as `redis-server` is in Debian. */
-function isNamed({ pid }: Process, executable: string, name: string): boolean {
+function matchesProgramName({ pid }: Process, executable: string, name: string): boolean {
   return (
     basename(executable) === name || readFileSync(`/proc/${pid}/comm`, 'utf8').trim() === name.slice(0, 15)
   );

@@ -10,7 +10,7 @@ import type { Programs } from './programs.ts';
 
 const INT3 = 0xcc;
 /** The debugger knows one process id for all debugged processes. */
-const OWN_FILE = /^\/proc\/(?:self|\d+)(?:\/task\/\d+)?\/(auxv|maps|smaps|cmdline|stat|status)$/;
+const PROC_FILE_PATTERN = /^\/proc\/(?:self|\d+)(?:\/task\/\d+)?\/(auxv|maps|smaps|cmdline|stat|status)$/;
 
 export function createQueries(
   { threads, breakpoints }: World,
@@ -58,7 +58,7 @@ function readFile(
   offset: number,
   length: number,
 ): ReturnType<DebugQueries['file']> {
-  const own = OWN_FILE.exec(path)?.[1];
+  const own = PROC_FILE_PATTERN.exec(path)?.[1];
   if (own !== undefined) {
     const bytes = readFileSync(`/proc/${tid}/${own}`);
     return { id: path, size: bytes.length, bytes: bytes.toString('base64', offset, offset + length) };

@@ -186,7 +186,7 @@ function hideTrapFlag(thread: Thread): void {
   thread.loadRegisters();
   if (thread.register(REGISTER.rcx) !== thread.register(REGISTER.rip)) return;
   const flags = thread.register(R11);
-  if (flags !== thread.lowHalf(R11) || (flags & TRAP_FLAG) === 0) return;
+  if (flags !== thread.registerLow32(R11) || (flags & TRAP_FLAG) === 0) return;
   thread.setRegister(R11, flags & ~TRAP_FLAG);
   thread.storeRegisters();
 }

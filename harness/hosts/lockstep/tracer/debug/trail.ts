@@ -15,7 +15,7 @@ export function keyOf(move: MoveKind): string {
 export const compareStretches = (one: Stretch, other: Stretch): number =>
   one.step - other.step || one.index - other.index;
 
-export class Trail {
+export class PositionTracker {
   stretch: Stretch = { step: 0, index: 0 };
   #moves: readonly Move[] = [];
   /** The events since the last move. Only those that were wanted all that time have the right count. */

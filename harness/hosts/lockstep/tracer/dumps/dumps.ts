@@ -18,8 +18,8 @@ import { writeCore, type CoreCause } from './core-file.ts';
 const [WRITE, LISTEN, EXIT_GROUP] = ['write', 'listen', 'exit_group'].map(syscallNumber);
 const STDERR = 2;
 /** How Go, Rust and the sanitizers begin to report a crash. They end the process with an exit code, not with a signal. */
-const GO_REPORT_START = /^(?:panic|fatal error): $/;
-const OTHER_REPORT_START = /^(?:==\d+==ERROR: \w+Sanitizer|\n?thread '.*panicked at)|^' panicked at /;
+const GO_CRASH_PREFIX = /^(?:panic|fatal error): $/;
+const SANITIZER_OR_RUST_PREFIX = /^(?:==\d+==ERROR: \w+Sanitizer|\n?thread '.*panicked at)|^' panicked at /;
 const REPORT_LENGTH = 200;
 /** A test suite may crash many children on purpose. The first process of a command is not subject to this limit. */
 const MAX_CRASHES = 4;
@@ -54,8 +54,8 @@ export class Dumps implements Observer {
       const text = thread.memory
         .read(thread.arg(1), Math.min(thread.arg(2), REPORT_LENGTH))
         .toString('latin1');
-      const isGoPanic = GO_REPORT_START.test(text);
-      if (isGoPanic || OTHER_REPORT_START.test(text))
+      const isGoPanic = GO_CRASH_PREFIX.test(text);
+      if (isGoPanic || SANITIZER_OR_RUST_PREFIX.test(text))
         this.#reportedCrash(thread, 'reported a crash', { isGoPanic });
     }
   }
@@ -78,14 +78,14 @@ export class Dumps implements Observer {
   }
 
   onEnd({ kind }: TracerEnd): void {
-    if (kind === 'deadlock') this.#takeAll({ cause: 'deadlock', event: 'was deadlocked' });
-    else if (kind === 'timeout') this.#takeAll({ cause: 'stall', event: 'was still running' });
+    if (kind === 'deadlock') this.#dumpAllProcesses({ cause: 'deadlock', event: 'was deadlocked' });
+    else if (kind === 'timeout') this.#dumpAllProcesses({ cause: 'stall', event: 'was still running' });
     if (this.#dumps.length > 0) writeDumps(this.#folder, this.#dumps);
   }
 
   /** Call when the nodes no longer answer. */
   dumpStalledNodes(): void {
-    this.#takeAll({ cause: 'stall', event: 'was running while the system was stuck' });
+    this.#dumpAllProcesses({ cause: 'stall', event: 'was running while the system was stuck' });
   }
 
   #reportedCrash(thread: Thread, event: string, cause: CoreCause = {}): void {
@@ -104,7 +104,7 @@ export class Dumps implements Observer {
   }
 
   /** Takes the first process of each node, then the second, and so on. */
-  #takeAll(reason: DumpReason): void {
+  #dumpAllProcesses(reason: DumpReason): void {
     const all = [...this.#world.threads.processes.values()].filter((process) => this.#isUnderTest(process));
     const own = all.filter(({ memory }) => !isLauncher(executableOf(memory.tid)));
     const processes = own.length > 0 ? own : all;

@@ -6,9 +6,9 @@ export const PAGE_BYTES = 4096;
 /** Bits in the last byte of an entry of `pagemap`. */
 const [PRESENT, SWAPPED, OF_FILE] = [0x80, 0x40, 0x20];
 /** Larger mappings are reserved address space, such as the shadow memory of a sanitizer. */
-const MAX_MAPPING = 64 * 2 ** 30;
+const MAX_MAPPING_BYTES = 64 * 2 ** 30;
 /** Beyond this size, the largest mappings that are not stacks are left out. */
-const MAX_CORE = 2 ** 30;
+const MAX_CORE_BYTES = 2 ** 30;
 /** Touched pages that are at most this many pages apart share a segment. */
 const MAX_PAGE_GAP = 16;
 const PAGEMAP_ENTRIES = 65_536;
@@ -34,7 +34,7 @@ export function segmentsOf(tid: number, mappings: readonly Mapping[], stacks: re
   let total = 0;
   return parts
     .sort((one, other) => Number(other.isStack) - Number(one.isStack) || one.size - other.size)
-    .flatMap(({ segments, size }) => ((total += size) <= MAX_CORE ? segments : []))
+    .flatMap(({ segments, size }) => ((total += size) <= MAX_CORE_BYTES ? segments : []))
     .sort((one, other) => one.start - other.start);
 }
 
@@ -45,7 +45,7 @@ function segmentsOfMapping(mapping: Mapping, pagemap: number): Segment[] {
   const isSkipped =
     permissions[0] !== 'r' ||
     path.startsWith('[v') ||
-    end - start > MAX_MAPPING ||
+    end - start > MAX_MAPPING_BYTES ||
     (isShared && permissions[1] !== 'w');
   if (isSkipped) return [];
   // The first page of a binary has its build id. Its other code is left out, because it may hold breakpoints.

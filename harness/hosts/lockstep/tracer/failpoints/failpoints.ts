@@ -1,7 +1,7 @@
 /** Stops the thread that enters a named function, for the moment `on: { enter: FUNCTION }`. */
 import type { FunctionRange } from '../../binaries/elf.ts';
 import { readFunctions } from '../../binaries/binary.ts';
-import { functionMatcher, isFragment } from '../../binaries/function-names.ts';
+import { functionMatcher, isSplitFunctionPart } from '../../binaries/function-names.ts';
 import { noFunctionText } from '../../binaries/similar-names.ts';
 import type { AddressSpace } from '../breakpoints/address-space.ts';
 import type { Breakpoints } from '../breakpoints/breakpoints.ts';
@@ -127,7 +127,9 @@ function functionsMatching(functions: readonly FunctionRange[], name: string): r
     const isMatch = functionMatcher(name);
     known.set(
       name,
-      functions.filter((func) => func.name !== undefined && !isFragment(func.name) && isMatch(func.name)),
+      functions.filter(
+        (func) => func.name !== undefined && !isSplitFunctionPart(func.name) && isMatch(func.name),
+      ),
     );
   }
   return known.get(name)!;

@@ -6,11 +6,11 @@ import { MILLISECOND } from '../world/clock.ts';
 import type { Process } from '../world/thread.ts';
 
 /** A process yields this many times at full speed, which is 10 ms of virtual time. Then its sleeps grow quickly. */
-const FREE_YIELDS = 50;
+const YIELDS_BEFORE_BACKOFF = 50;
 const SLEEP_GROWTH = 1.25;
 const [FIRST_SLEEP, LONGEST_SLEEP] = [MILLISECOND / 4, 20 * MILLISECOND];
 /** A loop has ended if its process has not yielded for this long. */
-const LOOP_END_GAP = 50 * MILLISECOND;
+const LOOP_IDLE_TIMEOUT = 50 * MILLISECOND;
 
 export class BusyLoops {
   hasSlowed = false;
@@ -19,13 +19,15 @@ export class BusyLoops {
   /** Call when a thread is found spinning, or yields because it has used up its clock readings. Returns the end of its sleep, if it gets one. */
   sleepDeadline(process: Process, now: number): number | undefined {
     const last = this.#loops.get(process);
-    const yields = last === undefined || now > last.until + LOOP_END_GAP ? 1 : last.yields + 1;
-    const isFree = yields <= FREE_YIELDS;
+    const yields = last === undefined || now > last.until + LOOP_IDLE_TIMEOUT ? 1 : last.yields + 1;
+    const isFree = yields <= YIELDS_BEFORE_BACKOFF;
     const until =
       now +
       (isFree
         ? 0
-        : Math.round(Math.min(LONGEST_SLEEP, FIRST_SLEEP * SLEEP_GROWTH ** (yields - FREE_YIELDS))));
+        : Math.round(
+            Math.min(LONGEST_SLEEP, FIRST_SLEEP * SLEEP_GROWTH ** (yields - YIELDS_BEFORE_BACKOFF)),
+          ));
     this.#loops.set(process, { yields, until });
     this.hasSlowed ||= !isFree;
     return isFree ? undefined : until;

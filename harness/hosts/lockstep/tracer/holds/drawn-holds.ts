@@ -10,8 +10,8 @@ import {
   randomFraction,
   logScale,
   policyText,
-  armedShare,
-  sitesWithinReach,
+  armedSiteFraction,
+  eligibleSites,
   type HoldPolicy,
 } from './hold-policy.ts';
 import type { ArmedSites, GroupActivity, HoldRequest, HoldSource } from './hold-source.ts';
@@ -21,23 +21,23 @@ import type { Scope } from './scope.ts';
 const [MAX_SITE_PASSES, MAX_PASSES] = [64, 4000];
 const MAX_ARMED_SITES = 16_384;
 /** Each page with a breakpoint must be patched, so in a large file a periodic draw takes runs of this many neighbors. */
-const RUN_LENGTH = 128;
+const ADJACENT_SITE_COUNT = 128;
 /** A file in which no site was passed keeps its sites for this many periods. */
-const IDLE_PERIODS = 8;
+const IDLE_PERIODS_BEFORE_REDRAW = 8;
 /** Every process must be patched, so such a file keeps its sites that much longer for each this many processes. */
-const FEW_PROCESSES = 3;
+const PROCESSES_PER_IDLE_EXTENSION = 3;
 /** Arming this many sites costs about as much as one step. */
 const SITES_PER_STEP = 32;
 /** A draw lasts at least this share of the time so far, which limits the draws of a run that idles for hours. */
-const LEAST_SHARE_OF_RUN = 1 / 32;
+const MIN_PERIOD_FRACTION = 1 / 32;
 
-export class DrawnHolds implements HoldSource {
+export class RandomHolds implements HoldSource {
   readonly description: string;
   readonly isFixed = false;
   readonly pause: number | undefined;
   readonly #policy: HoldPolicy;
   readonly #scope: Scope;
-  readonly #sparedThreads = new WeakMap<Thread, boolean>();
+  readonly #exemptThreads = new WeakMap<Thread, boolean>();
   readonly #random: Random;
   /** The times of the run's branches, in ns. */
   readonly #branchTimes: readonly number[];
@@ -56,20 +56,16 @@ export class DrawnHolds implements HoldSource {
   exemptsThread(thread: Thread, file: LoadedFile): boolean {
     const { spared } = this.#policy;
     // Any thread of Go's runtime may create the next one, so only the first counts.
-    const isCreator = file.binary.isGo ? thread.number === 1 : thread.isCreator;
+    const isCreator = file.binary.isGo ? thread.number === 1 : thread.hasCreatedThread;
     if (spared !== 'half') return spared === 'creators' && isCreator && thread.process.threads.size > 1;
-    if (!this.#sparedThreads.has(thread)) this.#sparedThreads.set(thread, this.#random.int(2) === 0);
-    return this.#sparedThreads.get(thread)!;
+    if (!this.#exemptThreads.has(thread)) this.#exemptThreads.set(thread, this.#random.int(2) === 0);
+    return this.#exemptThreads.get(thread)!;
   }
 
   sitesOf(file: LoadedFile, _group: Group, now: number): ArmedSites {
-    const sites = sitesWithinReach(
-      this.#policy,
-      this.#scope.candidates(file, this.#policy),
-      file.binary.isGo,
-    );
+    const sites = eligibleSites(this.#policy, this.#scope.candidates(file, this.#policy), file.binary.isGo);
     if (this.#policy.name === 'frequent') return new FrequentSites(sites, this.#policy, this.#random, now);
-    return new DrawnSites(sites, this.#policy, this.#random, now, this.#branchTimes);
+    return new RandomSites(sites, this.#policy, this.#random, now, this.#branchTimes);
   }
 
   delay(at: 'start' | 'exit', executable: LoadedFile): number | undefined {
@@ -86,7 +82,7 @@ interface ArmedSite {
   duration: number | undefined;
 }
 
-class DrawnSites implements ArmedSites {
+class RandomSites implements ArmedSites {
   readonly sites = new Map<number, ArmedSite>();
   nextChange: number;
   version = 0;
@@ -114,12 +110,13 @@ class DrawnSites implements ArmedSites {
   advance(now: number, { processes, steps }: GroupActivity): void {
     if (now < this.nextChange) return;
     const period =
-      Math.ceil(Math.max(this.#policy.period, now * LEAST_SHARE_OF_RUN) / MILLISECOND) * MILLISECOND;
+      Math.ceil(Math.max(this.#policy.period, now * MIN_PERIOD_FRACTION) / MILLISECOND) * MILLISECOND;
     const due = this.nextChange;
     // Sites that were drawn before a branch are drawn again at it.
     const branch = this.#branchTimes.find((at) => at > now) ?? Infinity;
     this.nextChange = Math.min(branch, now - (now % MILLISECOND) + period);
-    const idleTime = period * IDLE_PERIODS * Math.ceil(processes / FEW_PROCESSES);
+    const idleTime =
+      period * IDLE_PERIODS_BEFORE_REDRAW * Math.ceil(processes / PROCESSES_PER_IDLE_EXTENSION);
     const cost = this.#policy.awaitsWork ? this.#passCount + this.sites.size / SITES_PER_STEP : 0;
     const isIdle = this.#passCount === 0 || steps - this.#lastDraw.steps < cost;
     if (isIdle && now < Math.min(this.#lastDraw.branch, this.#lastDraw.at + idleTime)) return;
@@ -148,14 +145,14 @@ class DrawnSites implements ArmedSites {
 
   #draw(): void {
     const [random, count] = [this.#random, this.#candidates.length];
-    const share = Math.min(armedShare(this.#policy, count), MAX_ARMED_SITES / count);
+    const share = Math.min(armedSiteFraction(this.#policy, count), MAX_ARMED_SITES / count);
     const runs = this.#policy.patchedPages;
-    const covered = runs * RUN_LENGTH;
+    const covered = runs * ADJACENT_SITE_COUNT;
     if (this.#policy.name !== 'periodic' || count <= covered) return this.#drawFrom(0, count, share);
     for (let run = 0; run < runs; run++) {
-      const start = random.int(count + RUN_LENGTH) - RUN_LENGTH;
+      const start = random.int(count + ADJACENT_SITE_COUNT) - ADJACENT_SITE_COUNT;
       const denser = Math.min(1 / 2, (share * count) / covered);
-      this.#drawFrom(Math.max(0, start), Math.min(count, start + RUN_LENGTH), denser);
+      this.#drawFrom(Math.max(0, start), Math.min(count, start + ADJACENT_SITE_COUNT), denser);
     }
   }
 

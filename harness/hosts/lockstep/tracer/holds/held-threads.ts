@@ -3,7 +3,7 @@ import { MAX_CONCURRENT_THREADS, type Hold, type ThreadName } from '../../holds/
 import type { LoadedFile } from '../breakpoints/loaded-file.ts';
 import { MILLISECOND, type Clock } from '../world/clock.ts';
 import type { Thread, Wait } from '../world/thread.ts';
-import { HeldTime, PROGRAM_LIMITS, ObservedTimeouts, UNSEEN_TIMEOUT_LIMIT } from './hold-limits.ts';
+import { HeldTime, PROGRAM_LIMITS, ObservedTimeouts, UNKNOWN_TIMEOUT_HOLD_LIMIT } from './hold-limits.ts';
 
 /** A hold that the limits would cut to less than this is left out, in ns. */
 const MIN_HOLD_NS = 5000;
@@ -18,7 +18,7 @@ export interface HeldRecord extends ThreadName {
 }
 
 /** What one program has used of `PROGRAM_LIMITS`. */
-export class HoldAllowance {
+export class HoldBudget {
   readonly time = new HeldTime();
   holds = 0;
 
@@ -33,7 +33,7 @@ interface ActiveHold {
   readonly thread: Thread;
   readonly wait: Wait;
   readonly held: HeldRecord;
-  readonly allowance: HoldAllowance | undefined;
+  readonly allowance: HoldBudget | undefined;
 }
 
 export class HeldThreads {
@@ -62,7 +62,7 @@ export class HeldThreads {
     thread: Thread,
     hold: Hold,
     file: LoadedFile,
-    allowance: HoldAllowance | undefined,
+    allowance: HoldBudget | undefined,
   ): HeldRecord | undefined {
     const { now } = this.#clock;
     if (allowance?.isSpent(now) === true) return undefined;
@@ -70,7 +70,7 @@ export class HeldThreads {
       allowance === undefined ? Infinity : PROGRAM_LIMITS.heldTime - allowance.time.totalBefore(now);
     // Go reads the clock all the time. With a second processor, an idle thread waits for each new timer at once.
     const used = file.binary.isGo && this.#cpus > 1 ? undefined : thread.heldSinceClockRead;
-    const unseen = used === undefined ? Infinity : UNSEEN_TIMEOUT_LIMIT - used;
+    const unseen = used === undefined ? Infinity : UNKNOWN_TIMEOUT_HOLD_LIMIT - used;
     const end = Math.min(now + Math.min(Math.round(hold.for * MILLISECOND), left, unseen), this.#latestEnd());
     if (end - now < MIN_HOLD_NS) return undefined;
     if (used !== undefined) thread.heldSinceClockRead = used + end - now;
@@ -78,7 +78,7 @@ export class HeldThreads {
     const held = { ...nameOf(thread), hold, file, start: now, end, meanwhile: [] };
     thread.park(wait, end);
     this.#activeHolds.push({ thread, wait, held, allowance });
-    for (const time of [this.#heldTime, allowance?.time]) time?.setEnd(now, Math.max(time.until, end));
+    for (const time of [this.#heldTime, allowance?.time]) time?.setEnd(now, Math.max(time.lastHoldEnd, end));
     if (allowance !== undefined) allowance.holds++;
     return held;
   }

@@ -9,28 +9,28 @@ export const PROGRAM_LIMITS = { heldTime: 500 * MILLISECOND, holds: 400 } as con
 /** A timed wait may be a timeout if it is at least this long. Shorter ones are taken for pauses in a loop. */
 const SHORTEST_TIMEOUT = 25 * MILLISECOND;
 /** Holds use at most this share of a timeout. */
-const SHARE_OF_TIMEOUT = 1 / 4;
+const MAX_TIMEOUT_FRACTION = 1 / 4;
 
 /**
  * The limit for a thread that has read the clock and not waited since. It may have started a timeout, whose length
  * becomes known only when it waits.
  */
-export const UNSEEN_TIMEOUT_LIMIT = SHORTEST_TIMEOUT * SHARE_OF_TIMEOUT;
+export const UNKNOWN_TIMEOUT_HOLD_LIMIT = SHORTEST_TIMEOUT * MAX_TIMEOUT_FRACTION;
 
 export class HeldTime {
   /** The end of the last hold. */
-  until = 0;
+  lastHoldEnd = 0;
   /** The held time up to `until`. */
   #total = 0;
 
   totalBefore(now: number): number {
-    return this.#total - Math.max(0, this.until - now);
+    return this.#total - Math.max(0, this.lastHoldEnd - now);
   }
 
   /** Records that threads are held from `now` until `until`, and no longer. */
   setEnd(now: number, until: number): void {
     this.#total = this.totalBefore(now) + until - now;
-    this.until = until;
+    this.lastHoldEnd = until;
   }
 }
 
@@ -42,7 +42,7 @@ export class ObservedTimeouts {
   /** Records a timed wait. It counts until its deadline even if it ends early, because the program may wait again. */
   add(now: number, deadline: number, heldTime: number): void {
     if (deadline - now < SHORTEST_TIMEOUT || deadline === Infinity) return;
-    const limit = heldTime + Math.floor((deadline - now) * SHARE_OF_TIMEOUT);
+    const limit = heldTime + Math.floor((deadline - now) * MAX_TIMEOUT_FRACTION);
     if (this.#runningTimeouts.some((other) => other.deadline >= deadline && other.limit <= limit)) return;
     this.#runningTimeouts = this.#runningTimeouts.filter(
       (other) => other.deadline > now && (other.deadline > deadline || other.limit < limit),

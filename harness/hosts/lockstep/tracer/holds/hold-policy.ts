@@ -62,7 +62,7 @@ const NODE_POLICIES = [undefined, 'periodic', 'frequent'] as const;
 /** A node is held for at most a tenth of the time. */
 const NODE_PAUSE = 9;
 /** In sites. */
-const LEAST_REACH = 256;
+const MIN_ELIGIBLE_SITES = 256;
 const RANDOM_RESOLUTION = 1 << 20;
 const MICROSECOND = 1000;
 
@@ -140,14 +140,14 @@ export function drawPolicy(random: Random, isForNodes: boolean): HoldPolicy | un
  * Returns the sites within the policy's reach. Linkers put a program's own code first, and Go puts it last. Without this
  * preference, holds in a test framework or in a statically linked library would crowd out the few that matter.
  */
-export function sitesWithinReach({ reach }: HoldPolicy, sites: Uint32Array, isGo: boolean): Uint32Array {
-  if (sites.length <= LEAST_REACH) return sites;
-  const count = Math.round(logScale(LEAST_REACH, sites.length, reach));
+export function eligibleSites({ reach }: HoldPolicy, sites: Uint32Array, isGo: boolean): Uint32Array {
+  if (sites.length <= MIN_ELIGIBLE_SITES) return sites;
+  const count = Math.round(logScale(MIN_ELIGIBLE_SITES, sites.length, reach));
   return isGo ? sites.subarray(-count) : sites.subarray(0, count);
 }
 
 /** Returns which share of a file's `count` sites is armed. */
-export function armedShare({ name, sparseness }: HoldPolicy, count: number): number {
+export function armedSiteFraction({ name, sparseness }: HoldPolicy, count: number): number {
   switch (name) {
     case 'counted':
       return Math.min(1, logScale(4096, 16, sparseness) / count);

@@ -21,8 +21,8 @@ import type { Group, Thread } from '../world/thread.ts';
 import type { Threads } from '../world/threads.ts';
 import type { Timers } from '../world/timers.ts';
 import { BusyLoops } from './busy-loops.ts';
-import { DrawnHolds } from './drawn-holds.ts';
-import { HoldAllowance, HeldThreads } from './held-threads.ts';
+import { RandomHolds } from './drawn-holds.ts';
+import { HoldBudget, HeldThreads } from './held-threads.ts';
 import { HoldLog } from './hold-log.ts';
 import { drawPolicy } from './hold-policy.ts';
 import type { ArmedSites, HoldRequest, HoldSource } from './hold-source.ts';
@@ -33,7 +33,7 @@ const EXIT_GROUP = syscallNumber('exit_group');
 /** Noticing a thread that spins takes about as much real time as this many holds. */
 const HOLDS_PER_SPIN = 100;
 /** After this many passes, a dry run removes each breakpoint that is hit. */
-const MAX_DRY_PASSES = 1000;
+const MAX_DRY_RUN_PASSES = 1000;
 
 /** The parts of the world that holds depend on. */
 interface HoldsWorld {
@@ -75,10 +75,10 @@ export class Holds implements Probe, Observer {
   readonly #groups = new Map<Group, GroupState>();
   readonly #addressSpaces = new WeakMap<AddressSpace, SpaceState>();
   /** By `AddressSpace.program`. Nodes have none, because the pause after each hold limits them. */
-  readonly #allowances = new WeakMap<object, HoldAllowance>();
+  readonly #allowances = new WeakMap<object, HoldBudget>();
   readonly #compilers = new Set<string>();
   readonly #exitingThreads = new WeakSet<Thread>();
-  #lastAllowance: HoldAllowance | undefined;
+  #lastAllowance: HoldBudget | undefined;
   readonly #busyLoops: BusyLoops | undefined;
   #hasBreakpoints = false;
   #dryRunPasses = 0;
@@ -94,7 +94,7 @@ export class Holds implements Probe, Observer {
     this.#log = new HoldLog(locates);
     const policy = list === undefined ? drawPolicy(world.streams.holds, isForNodes) : undefined;
     if (policy !== undefined)
-      this.#source = new DrawnHolds(policy, scope, world.streams.holds, world.branching);
+      this.#source = new RandomHolds(policy, scope, world.streams.holds, world.branching);
     else if (list !== undefined && list.length > 0)
       this.#source = new ListedHolds(list, (path) => scope.includes(path));
   }
@@ -131,7 +131,7 @@ export class Holds implements Probe, Observer {
 
   onHit(thread: Thread, { space, file, site }: BreakpointHit): boolean {
     // In a dry run the breakpoints stay, so that a program that can notice them does so, whatever the timing.
-    if (this.#isDryRun) return ++this.#dryRunPasses < MAX_DRY_PASSES;
+    if (this.#isDryRun) return ++this.#dryRunPasses < MAX_DRY_RUN_PASSES;
     if (this.#allowanceOf(space)?.isSpent(this.#world.clock.now) === true) return false;
     const armed = this.#groupOf(thread.process.group).armed.get(file.binary.id);
     if (!this.#isConcurrent(thread, space)) {
@@ -147,7 +147,7 @@ export class Holds implements Probe, Observer {
   }
 
   beforeTurn(thread: Thread, space: AddressSpace): void {
-    const isNew = thread.turns === 1 && thread.number > 1;
+    const isNew = thread.turnCount === 1 && thread.number > 1;
     const isExit =
       thread.position === 'before' && thread.syscall === EXIT_GROUP && !this.#exitingThreads.has(thread);
     if ((!isNew && !isExit) || this.#source === undefined || !this.#isConcurrent(thread, space)) return;
@@ -255,9 +255,8 @@ export class Holds implements Probe, Observer {
     return state;
   }
 
-  #allowanceOf({ program }: AddressSpace): HoldAllowance | undefined {
-    if (!this.#tracesNodes && !this.#allowances.has(program))
-      this.#allowances.set(program, new HoldAllowance());
+  #allowanceOf({ program }: AddressSpace): HoldBudget | undefined {
+    if (!this.#tracesNodes && !this.#allowances.has(program)) this.#allowances.set(program, new HoldBudget());
     return this.#allowances.get(program);
   }
 

@@ -1,6 +1,6 @@
 /** Builds the seccomp filter that stops a thread before every system call that the tracer must see. */
 import { syscallNumber, splitWords } from '../../syscall-names.ts';
-import { CLONE_UNTRACED, PASSED, CONDITIONAL_STOPS } from '../calls/lists.ts';
+import { CLONE_UNTRACED, PASS_THROUGH_CALLS, CONDITIONAL_STOPS } from '../calls/lists.ts';
 import { errno } from './libc.ts';
 
 const [LOAD, JUMP_IF_EQUAL, JUMP_IF_SET, RETURN] = [0x20, 0x15, 0x45, 0x06];
@@ -28,7 +28,7 @@ const ifOneOf = (argument: number, values: readonly number[]): BpfInstruction[] 
 ];
 
 /** Stops a call only if an argument has a bit of `mask`. */
-const ifSet = (argument: number, mask: number): BpfInstruction[] => [
+const ifAnyBitSet = (argument: number, mask: number): BpfInstruction[] => [
   loadWord(ARGUMENTS + argument * 8),
   [JUMP_IF_SET, 0, 1, mask],
   returnAction(TRACE),
@@ -36,11 +36,11 @@ const ifSet = (argument: number, mask: number): BpfInstruction[] => [
 ];
 
 /** Stops `mmap` for shared memory, and for the code of a library. */
-const SHARED_OR_CODE: readonly BpfInstruction[] = [
+const MMAP_FILTER: readonly BpfInstruction[] = [
   loadWord(ARGUMENTS + 3 * 8),
   [JUMP_IF_SET, 3, 0, MAP_SHARED],
   [JUMP_IF_SET, 3, 0, MAP_ANONYMOUS],
-  ...ifSet(2, PROT_EXEC),
+  ...ifAnyBitSet(2, PROT_EXEC),
 ];
 
 /** Returns the filter as an array of `sock_filter`. */
@@ -53,11 +53,11 @@ export function seccompFilter(): Buffer {
     ...splitWords('futex read write nanosleep epoll_pwait').flatMap((name) =>
       ifCall(name, returnAction(TRACE)),
     ),
-    ...ifCall('mmap', ...SHARED_OR_CODE),
-    ...ifCall('clone', ...ifSet(0, CLONE_UNTRACED)),
-    ...ifCall('rt_sigaction', ...ifSet(1, 0xffffffff)),
+    ...ifCall('mmap', ...MMAP_FILTER),
+    ...ifCall('clone', ...ifAnyBitSet(0, CLONE_UNTRACED)),
+    ...ifCall('rt_sigaction', ...ifAnyBitSet(1, 0xffffffff)),
     ...CONDITIONAL_STOPS.flatMap(([name, argument, values]) => ifCall(name, ...ifOneOf(argument, values))),
-    ...splitWords(PASSED).flatMap((name) => ifCall(name, returnAction(ALLOW))),
+    ...splitWords(PASS_THROUGH_CALLS).flatMap((name) => ifCall(name, returnAction(ALLOW))),
     // The C library tries this call in every thread, and never depends on it.
     ...ifCall('rseq', returnAction(FAIL | errno.ENOSYS)),
     returnAction(TRACE),

@@ -83,13 +83,13 @@ export class Memory {
   }
 
   load(address: number, length: number): Buffer {
-    const bytes = this.loadSome(address, length);
+    const bytes = this.loadReadablePrefix(address, length);
     if (bytes.length < length) throw new CallError(errno.EFAULT);
     return bytes;
   }
 
   /** Returns the bytes before the first one that the program cannot read. */
-  loadSome(address: number, length: number): Buffer {
+  loadReadablePrefix(address: number, length: number): Buffer {
     const bytes = Buffer.allocUnsafe(Math.min(length, MAX_TRANSFER));
     for (let at = 0; at < bytes.length; at += WINDOW_SIZE) {
       const size = Math.min(WINDOW_SIZE, bytes.length - at);

@@ -9,11 +9,11 @@ export const EVENT = { fork: 1, vfork: 2, clone: 3, exec: 4, seccomp: 7, stop: 1
 /** The signal of a stop at the entry or exit of a system call. */
 export const SYSCALL_STOP = signals.SIGTRAP | 0x80;
 /** Interval of the watchdog, in µs. */
-const WATCH_INTERVAL = 25_000;
+const WATCHDOG_INTERVAL_US = 25_000;
 /** The time until a check that `checkSoon` has asked for, in µs. */
-const EARLY_CHECK = 500;
+const EARLY_CHECK_DELAY_US = 500;
 /** The CPU time without a system call after which a thread first counts as busy, in ns. */
-const FIRST_BUSY_NS = 40e6;
+const BUSY_THRESHOLD_NS = 40e6;
 
 /** What a check of the watchdog finds. It is `long` each time that the thread's CPU time without a system call has doubled. */
 type Activity = 'asleep' | 'running' | 'long';
@@ -42,17 +42,20 @@ export class Stops {
   /** Statuses of threads other than the awaited one: new threads and those that were killed. */
   readonly earlyStatuses = new Map<number, number>();
   readonly #status = new Int32Array(1);
-  readonly #limit: number;
+  readonly #stallLimitSeconds: number;
 
   /** `limit` is how long a thread may keep its turn, in seconds. */
   constructor(limit: number) {
-    this.#limit = limit;
-    throwIfError('setitimer', sys.setitimer(0, encodeLongs(0, WATCH_INTERVAL, 0, WATCH_INTERVAL), null));
+    this.#stallLimitSeconds = limit;
+    throwIfError(
+      'setitimer',
+      sys.setitimer(0, encodeLongs(0, WATCHDOG_INTERVAL_US, 0, WATCHDOG_INTERVAL_US), null),
+    );
   }
 
-  /** Schedules the watchdog's next check after `EARLY_CHECK` instead of the usual interval. */
+  /** Schedules the watchdog's next check after `EARLY_CHECK_DELAY_US` instead of the usual interval. */
   checkSoon(): void {
-    sys.setitimer(0, encodeLongs(0, WATCH_INTERVAL, 0, EARLY_CHECK), null);
+    sys.setitimer(0, encodeLongs(0, WATCHDOG_INTERVAL_US, 0, EARLY_CHECK_DELAY_US), null);
   }
 
   /** Stops the watchdog. */
@@ -100,11 +103,12 @@ export class Stops {
    */
   #createWatchdog(tid: number): () => Activity {
     const start = readThreadActivity(tid).cpu;
-    let [asleep, busy] = [0, FIRST_BUSY_NS];
+    let [asleep, busy] = [0, BUSY_THRESHOLD_NS];
     return () => {
       const { cpu, isAsleep } = readThreadActivity(tid);
-      if (cpu - start > this.#limit * SECOND) throw new StalledThreadError(true);
-      if (isAsleep && ++asleep * WATCH_INTERVAL > this.#limit * 1e6) throw new StalledThreadError(false);
+      if (cpu - start > this.#stallLimitSeconds * SECOND) throw new StalledThreadError(true);
+      if (isAsleep && ++asleep * WATCHDOG_INTERVAL_US > this.#stallLimitSeconds * 1e6)
+        throw new StalledThreadError(false);
       if (cpu - start < busy) return isAsleep ? 'asleep' : 'running';
       busy *= 2;
       return 'long';

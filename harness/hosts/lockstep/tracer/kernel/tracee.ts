@@ -58,7 +58,7 @@ export class Tracee {
   readonly #stops: Stops;
   readonly #registers = new Int32Array(54);
   /** Whether `replaceCall` is in effect. */
-  #isReplaced = false;
+  #isCallReplaced = false;
 
   constructor(tid: number, stops: Stops) {
     this.tid = tid;
@@ -80,7 +80,7 @@ export class Tracee {
   }
 
   /** Returns the low 32 bits of a register, unsigned. */
-  lowHalf(index: number): number {
+  registerLow32(index: number): number {
     return this.#registers[index * 2]! >>> 0;
   }
 
@@ -203,7 +203,7 @@ export class Tracee {
       return this.withoutSignals(() => this.#runCallAt(instruction, syscall, changes ?? {}));
     }
     const saved = this.#registers.slice();
-    if (changes !== undefined || this.#isReplaced) {
+    if (changes !== undefined || this.#isCallReplaced) {
       this.#setArguments(changes ?? {});
       this.setRegister(REGISTER.call, syscall);
       this.storeRegisters();
@@ -220,12 +220,12 @@ export class Tracee {
 
   /** Makes the thread appear to stand at another call, until the returned function is called. */
   replaceCall(syscall: number, changes: ArgumentChanges): () => void {
-    const [registers, original, wasReplaced] = [this.#registers.slice(), this.syscall, this.#isReplaced];
+    const [registers, original, wasReplaced] = [this.#registers.slice(), this.syscall, this.#isCallReplaced];
     this.#setArguments(changes);
-    [this.syscall, this.#isReplaced] = [syscall, true];
+    [this.syscall, this.#isCallReplaced] = [syscall, true];
     return () => {
       this.#registers.set(registers);
-      [this.syscall, this.#isReplaced] = [original, wasReplaced];
+      [this.syscall, this.#isCallReplaced] = [original, wasReplaced];
     };
   }
 

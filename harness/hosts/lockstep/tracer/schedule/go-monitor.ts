@@ -14,18 +14,18 @@ const IDLE_CALLS = new Set(
   splitWords('futex epoll_wait epoll_pwait nanosleep sched_yield').map(syscallNumber),
 );
 /** The monitor is the first thread that a Go program creates. */
-const MONITOR_NUMBER = 2;
+const MONITOR_THREAD_NUMBER = 2;
 /** The longest sleep that the monitor asks for by itself. */
-const LONG_SLEEP = 10 * MILLISECOND;
+const MAX_MONITOR_SLEEP = 10 * MILLISECOND;
 /** The monitor takes a processor away at its second look. */
-const PROMPT_SLEEPS = 2;
+const ON_TIME_SLEEP_COUNT = 2;
 
 interface MonitorState {
   readonly thread: Thread;
   /** The deadline that the current sleep would have had. */
   due: number;
   /** How many more sleeps end on time. */
-  promptSleeps: number;
+  onTimeSleepsLeft: number;
 }
 
 export class GoMonitors {
@@ -42,7 +42,7 @@ export class GoMonitors {
   /** Call before a thread is parked until `deadline`. Returns the deadline to use. */
   adjust(thread: Thread, deadline: number): number {
     const call = thread.position === 'before' ? thread.syscall : -1;
-    if (call === NANOSLEEP && thread.number === MONITOR_NUMBER) this.#examineThread(thread);
+    if (call === NANOSLEEP && thread.number === MONITOR_THREAD_NUMBER) this.#examineThread(thread);
     const monitor = this.#monitors.get(thread.process);
     if (monitor === undefined) return deadline;
     if (monitor.thread !== thread) {
@@ -50,20 +50,20 @@ export class GoMonitors {
       return deadline;
     }
     monitor.due = deadline;
-    if (call !== NANOSLEEP || monitor.promptSleeps-- > 0) return deadline;
-    return Math.max(deadline, this.#clock.now + LONG_SLEEP);
+    if (call !== NANOSLEEP || monitor.onTimeSleepsLeft-- > 0) return deadline;
+    return Math.max(deadline, this.#clock.now + MAX_MONITOR_SLEEP);
   }
 
   #wakeMonitor(monitor: MonitorState): void {
     const { thread, due } = monitor;
-    monitor.promptSleeps = PROMPT_SLEEPS - (thread.wait === undefined ? 0 : 1);
+    monitor.onTimeSleepsLeft = ON_TIME_SLEEP_COUNT - (thread.wait === undefined ? 0 : 1);
     if (thread.wait !== undefined && thread.deadline > due) thread.park(thread.wait, due);
   }
 
   #examineThread(thread: Thread): void {
     if (this.#examinedThreads.has(thread)) return;
     this.#examinedThreads.add(thread);
-    if (this.#isGo(thread)) this.#monitors.set(thread.process, { thread, due: 0, promptSleeps: 0 });
+    if (this.#isGo(thread)) this.#monitors.set(thread.process, { thread, due: 0, onTimeSleepsLeft: 0 });
   }
 }
 

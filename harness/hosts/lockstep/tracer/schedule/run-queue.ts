@@ -20,10 +20,10 @@ export class RunQueue implements ThreadQueue {
   update(thread: Thread): void {
     const { wait, isDriver } = thread;
     const isActive = !thread.hasEnded && !thread.process.isStopped;
-    setMember(this.ready, thread, isActive && wait === undefined && !isDriver);
-    setMember(this.#driver, thread, isActive && wait === undefined && isDriver);
-    setMember(this.#urgentThreads, thread, isActive && thread.isUrgent);
-    setMember(this.#descriptorWaiters, thread, isActive && wait?.descriptors !== undefined);
+    setMembership(this.ready, thread, isActive && wait === undefined && !isDriver);
+    setMembership(this.#driver, thread, isActive && wait === undefined && isDriver);
+    setMembership(this.#urgentThreads, thread, isActive && thread.isUrgent);
+    setMembership(this.#descriptorWaiters, thread, isActive && wait?.descriptors !== undefined);
     this.#deadlines.remove(thread);
     if (isActive && thread.deadline < Infinity) this.#deadlines.add(thread);
   }
@@ -82,7 +82,7 @@ export class RunQueue implements ThreadQueue {
 }
 
 /** Adds `thread` to a list that is in order of creation, or removes it. */
-function setMember(list: Thread[], thread: Thread, isMember: boolean): void {
+function setMembership(list: Thread[], thread: Thread, isMember: boolean): void {
   let index = list.length;
   while (index > 0 && list[index - 1]!.creationOrder >= thread.creationOrder) index--;
   if ((index < list.length && list[index] === thread) === isMember) return;

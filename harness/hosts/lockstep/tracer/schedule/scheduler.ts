@@ -14,8 +14,8 @@ import { takeTurn, type TurnContext } from './turn.ts';
 /** The virtual duration of one step, in ns. */
 const STEP_NS = 5000;
 /** How long to wait for input from the harness when nothing else can happen, in real ms. */
-const IDLE_POLL = 100;
-const MAX_LISTED = 8;
+const IDLE_POLL_MS = 100;
+const MAX_LISTED_THREADS = 8;
 /** No step is possible: all threads wait, and no timer is pending. */
 const IDLE = 'idle';
 
@@ -37,7 +37,7 @@ export class Scheduler implements TurnContext {
     for (;;) {
       const end = this.step(limit);
       // A driver always waits for input from the harness, so that is no deadlock.
-      if (end === IDLE && this.world.control !== undefined) this.#queue.poll(IDLE_POLL);
+      if (end === IDLE && this.world.control !== undefined) this.#queue.poll(IDLE_POLL_MS);
       else if (end === IDLE) return { kind: 'deadlock', reason: this.#describeWaits() };
       else if (end !== undefined) return end;
       else if (this.world.isOver) return { kind: 'exited', code: 0 };
@@ -87,7 +87,8 @@ export class Scheduler implements TurnContext {
     }
     if (isDriver) return undefined;
     world.endStep();
-    if (world.refusals.fatal !== undefined) return { kind: 'unsupported', reason: world.refusals.fatal };
+    if (world.refusals.fatalReason !== undefined)
+      return { kind: 'unsupported', reason: world.refusals.fatalReason };
     const step = { thread, tid, syscall };
     for (const observer of this.observers) observer.onStep?.(step);
     return undefined;
@@ -96,9 +97,12 @@ export class Scheduler implements TurnContext {
   #describeWaits(): string {
     const { all } = this.world.threads;
     const listed = all
-      .slice(0, MAX_LISTED)
+      .slice(0, MAX_LISTED_THREADS)
       .map((thread) => `${describeThread(thread)} in ${syscallName(thread.syscall)}`);
-    return [...listed, ...(all.length > MAX_LISTED ? [`${all.length - MAX_LISTED} more`] : [])].join(', ');
+    return [
+      ...listed,
+      ...(all.length > MAX_LISTED_THREADS ? [`${all.length - MAX_LISTED_THREADS} more`] : []),
+    ].join(', ');
   }
 }
 

@@ -16,11 +16,11 @@ import type { OnBusy } from './tool.ts';
 /** A wait status that the kernel never reports: the thread is stopped in a loop that changes nothing. */
 export const IN_CYCLE_STATUS = 0x7fff007f;
 /** The maximum length of a detected loop, in instructions. */
-const MAX_CYCLE = 800;
+const MAX_CYCLE_INSTRUCTIONS = 800;
 /** How many times the cycle must be seen. */
-const ROUNDS = 3;
+const MIN_CYCLE_REPETITIONS = 3;
 /** The share of the loop by which each stop moves on. The golden ratio spreads the stops evenly over a loop of any length. */
-const STRIDE = (Math.sqrt(5) - 1) / 2;
+const STOP_STRIDE_FRACTION = (Math.sqrt(5) - 1) / 2;
 
 /**
  * A spinning thread sleeps for 1 ms at a time until it has spun for `short`, and then for as long as it has spun. The run
@@ -28,7 +28,7 @@ const STRIDE = (Math.sqrt(5) - 1) / 2;
  */
 const SPIN_LIMITS = { short: 10 * MILLISECOND, most: 4000 * MILLISECOND } as const;
 /** For this long after a sleep, a process is expected to return to the same loop. */
-const RETURN_WINDOW = 50 * MILLISECOND;
+const KNOWN_LOOP_TTL = 50 * MILLISECOND;
 
 interface KnownLoop {
   readonly addresses: ReadonlySet<number>;
@@ -46,19 +46,19 @@ const knownLoops = new WeakMap<Process, KnownLoop>();
 export function watchForSpin(thread: Thread, now: number): OnBusy {
   if (thread.isDriver) return undefined;
   const loop = knownLoops.get(thread.process);
-  if (loop === undefined || now > loop.expires) return stopIfLong;
+  if (loop === undefined || now > loop.expires) return stopIfBusyTooLong;
   thread.checkSoon();
   return (busy, isLong) => stopInCycle(busy, isLong ? undefined : loop.addresses);
 }
 
-const stopIfLong: OnBusy = (thread, isLong) => (isLong ? stopInCycle(thread) : undefined);
+const stopIfBusyTooLong: OnBusy = (thread, isLong) => (isLong ? stopInCycle(thread) : undefined);
 
 /** Returns the sleep of a thread that has `IN_CYCLE_STATUS`. Throws `StalledThreadError` if it has spun for too long. */
 export function spinSleep(thread: Thread, { clock: { now }, holds }: World): Wait {
   const untilReleased = holds?.endOfBusyWait(thread, true);
   const until = untilReleased ?? endOfSpinSleep(thread, now);
   const slowed = untilReleased === undefined ? holds?.endOfSlowdown(thread) : undefined;
-  knownLoops.get(thread.process)!.expires = (slowed ?? until) + RETURN_WINDOW;
+  knownLoops.get(thread.process)!.expires = (slowed ?? until) + KNOWN_LOOP_TTL;
   return slowed === undefined ? { until } : { until: slowed, ignoresSignals: true };
 }
 
@@ -92,15 +92,15 @@ function stopInCycle(thread: Thread, only?: ReadonlySet<number>): number | undef
     addresses.add(thread.register(REGISTER.rip));
     if (length === undefined && state === cycle[0]) {
       length = steps;
-      const offset = Math.floor(((thread.cycleStops * STRIDE) % 1) * length);
-      last = length * ROUNDS + ((cycle.indexOf(cycle.toSorted()[0]!) + offset) % length);
+      const offset = Math.floor(((thread.spinStopCount * STOP_STRIDE_FRACTION) % 1) * length);
+      last = length * MIN_CYCLE_REPETITIONS + ((cycle.indexOf(cycle.toSorted()[0]!) + offset) % length);
     }
-    if (length === undefined ? cycle.push(state) > MAX_CYCLE : state !== cycle[steps % length]) {
+    if (length === undefined ? cycle.push(state) > MAX_CYCLE_INSTRUCTIONS : state !== cycle[steps % length]) {
       thread.release();
       return undefined;
     }
   }
-  thread.cycleStops++;
+  thread.spinStopCount++;
   knownLoops.set(thread.process, { addresses, expires: 0 });
   return IN_CYCLE_STATUS;
 }

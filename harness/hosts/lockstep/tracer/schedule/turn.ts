@@ -8,7 +8,7 @@ import { CallError, signals, sys } from '../kernel/libc.ts';
 import { isInterrupted } from '../world/signals.ts';
 import { IN_CYCLE_STATUS, spinSleep, watchForSpin } from './spin.ts';
 import { EVENT, isStop, statFields, stopEvent, stopSignal } from '../kernel/stops.ts';
-import { PASS, RESTART, type Outcome, type Thread, type Wait } from '../world/thread.ts';
+import { PASS_THROUGH, RESTART, type Outcome, type Thread, type Wait } from '../world/thread.ts';
 import { ThreadEndedError } from '../kernel/tracee.ts';
 import { UnsupportedError, type World } from '../world/world.ts';
 import type { Observer } from './observer.ts';
@@ -21,7 +21,7 @@ const MAX_DRIVER_CALLS = 200_000;
 /** A thread is also preempted after this many reads of the processor's cycle counter. */
 const MAX_COUNTER_READS = 1000;
 /** A long series of quiet calls may be a loop that polls for a file, so the thread then sleeps for 1 ms at intervals. */
-const QUIET_SERIES = { from: 10_000, interval: 100 } as const;
+const QUIET_CALL_THROTTLE = { from: 10_000, interval: 100 } as const;
 
 /** What a turn needs from the scheduler. */
 export interface TurnContext {
@@ -32,7 +32,7 @@ export interface TurnContext {
 
 export function takeTurn(thread: Thread, context: TurnContext): void {
   const { world, policy, observers } = context;
-  thread.turns++;
+  thread.turnCount++;
   try {
     if (!world.breakpoints.beforeTurn(thread)) return;
     for (let calls = 0; ; calls++) {
@@ -56,8 +56,12 @@ export function takeTurn(thread: Thread, context: TurnContext): void {
 
 /** Counts the call that the thread has reached. */
 function isPolling(thread: Thread): boolean {
-  thread.quietCalls = handlerOf(thread.syscall)?.isQuiet(thread) === true ? thread.quietCalls + 1 : 0;
-  return thread.quietCalls >= QUIET_SERIES.from && thread.quietCalls % QUIET_SERIES.interval === 0;
+  thread.consecutiveQuietCalls =
+    handlerOf(thread.syscall)?.isQuiet(thread) === true ? thread.consecutiveQuietCalls + 1 : 0;
+  return (
+    thread.consecutiveQuietCalls >= QUIET_CALL_THROTTLE.from &&
+    thread.consecutiveQuietCalls % QUIET_CALL_THROTTLE.interval === 0
+  );
 }
 
 /** Handles the thread's pending system call. Returns false if the thread has to wait. */
@@ -71,7 +75,7 @@ function handlePendingCall(thread: Thread, context: TurnContext): boolean {
   }
   if (outcome === undefined) return false;
   if (outcome === RESTART) thread.restart();
-  else if (outcome !== PASS) thread.finish(outcome);
+  else if (outcome !== PASS_THROUGH) thread.finish(outcome);
   else if (thread.position === 'after') thread.finish(thread.execute());
   return true;
 }

@@ -111,7 +111,7 @@ function quoteBytes(bytes: Buffer): string {
 
 function descriptorText({ tid, process }: Thread, fd: number): string {
   if (fd < 0) return fd === AT_FDCWD ? 'AT_FDCWD' : String(fd);
-  const known = process.descriptors.known.get(fd);
+  const known = process.descriptors.copiesByFd.get(fd);
   const peer = known?.kind === 'socket' ? peerAddressOf(known) : undefined;
   if (peer !== undefined && peer.readUInt16LE() !== AF_UNIX) return `${fd}<${addressText(peer)}>`;
   try {

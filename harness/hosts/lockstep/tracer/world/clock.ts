@@ -21,7 +21,7 @@ export const [PROCESS_CPU, THREAD_CPU] = [2, 3];
  * the clock ends. A few pairs take longer, as after an interrupt, so that a loop also ends that doubles some work until
  * it lasts up to 100 µs.
  */
-const READING_DURATIONS = Array.from(
+const CLOCK_READ_DURATIONS = Array.from(
   { length: 32 },
   (_, index) => ({ 2: 1100, 6: 11_000, 12: 110_000 })[index >> 1] ?? 100,
 );
@@ -44,7 +44,7 @@ export class Clock {
   readonly #page: Buffer;
   readonly #address: number;
   #publishedSkew = NaN;
-  #publishedBoot = NaN;
+  #publishedBootTime = NaN;
   #scale = 1;
 
   constructor(file: string) {
@@ -54,7 +54,7 @@ export class Clock {
     const address = throwIfError('mmap', sys.mmap(0, SHARED_SIZE, 3, 1, openSync(file, 'r+'), 0));
     this.#address = address;
     this.#page = Buffer.from(memoryView(address, SHARED_SIZE));
-    encodeInts(...READING_DURATIONS).copy(this.#page, DATA_OFFSETS.durations);
+    encodeInts(...CLOCK_READ_DURATIONS).copy(this.#page, DATA_OFFSETS.durations);
   }
 
   /** Call before each step, with the CPU time of the process and the thread. Readings take `scale` times as long. */
@@ -76,9 +76,9 @@ export class Clock {
       owner.isDriver ? CLOCK_READ_BUDGET.driver : CLOCK_READ_BUDGET.program,
     );
     const boot = bootTimeOf(owner);
-    if (boot !== this.#publishedBoot)
+    if (boot !== this.#publishedBootTime)
       for (const id of UPTIME_CLOCKS) writeLong(this.#page, DATA_OFFSETS.offsets + id * 8, -boot);
-    this.#publishedBoot = boot;
+    this.#publishedBootTime = boot;
     const skew = this.skewOf(owner);
     if (skew === this.#publishedSkew) return;
     this.#publishedSkew = skew;
@@ -108,7 +108,7 @@ export class Clock {
     if (owner.isDriver) return;
     const reads = readLong(this.#page, DATA_OFFSETS.reads);
     writeLong(this.#page, DATA_OFFSETS.reads, reads + 1);
-    this.now += READING_DURATIONS[reads < READING_DURATIONS.length ? reads : reads & 7]! * this.#scale;
+    this.now += CLOCK_READ_DURATIONS[reads < CLOCK_READ_DURATIONS.length ? reads : reads & 7]! * this.#scale;
   }
 
   skewOf({ skew }: ClockOwner): number {

@@ -157,11 +157,11 @@ export class Descriptors {
 
   constructor(pid: number, parent?: Descriptors) {
     this.#pidfd = sys.pidfdOpen(pid, 0);
-    for (const [number, { substitute }] of parent?.known ?? []) this.attach(number, substitute);
+    for (const [number, { substitute }] of parent?.copiesByFd ?? []) this.attach(number, substitute);
   }
 
   /** The descriptors that the tracer has copied, by their number in the process. */
-  get known(): ReadonlyMap<number, Descriptor> {
+  get copiesByFd(): ReadonlyMap<number, Descriptor> {
     return this.#copies;
   }
 

@@ -37,7 +37,7 @@ const STATFS = { blocks: 16, free: 24, available: 32, files: 40, freeFiles: 48, 
 /** Bits of a device number that hold its major number. File systems in memory have none. */
 const MAJOR_NUMBER_MASK = 0xfff00;
 /** File times come from a coarse clock, which can lag by this many ms. */
-const CLOCK_LAG = 20;
+const COARSE_CLOCK_LAG_MS = 20;
 /** The id that an ordinary user's sandbox shows for every other user and group. */
 const OVERFLOW_ID = 65_534;
 
@@ -58,7 +58,7 @@ export class FileStatus {
 
   /** Files that changed before the real time `startedAt` keep their real times. */
   constructor(clock: Clock, startedAt: number) {
-    this.#realStartTime = startedAt - CLOCK_LAG;
+    this.#realStartTime = startedAt - COARSE_CLOCK_LAG_MS;
     this.#clock = clock;
   }
 
@@ -103,9 +103,9 @@ export class FileStatus {
     const inode = inodeOf(stat);
     const type = stat.readUInt32LE(STAT.mode) & constants.S_IFMT;
     if ((device & MAJOR_NUMBER_MASK) === 0)
-      writeLong(stat, STAT.device, numberByAppearance(this.#devices, device));
+      writeLong(stat, STAT.device, sequentialIdFor(this.#devices, device));
     if (type === constants.S_IFIFO || type === constants.S_IFSOCK)
-      writeLong(stat, STAT.inode, numberByAppearance(this.#endpoints, inode));
+      writeLong(stat, STAT.inode, sequentialIdFor(this.#endpoints, inode));
     // Most files of others belong to root, and programs such as `ssh` check that.
     for (const [index, field] of [STAT.user, STAT.group].entries())
       if (stat.readUInt32LE(field) === OVERFLOW_ID && ![0, OVERFLOW_ID].includes(this.#ownUidAndGid[index]!))
@@ -166,7 +166,7 @@ export class FileStatus {
   #isRecent(stat: Buffer, field: number): boolean {
     const ms = readLong(stat, field) * 1000 + readLong(stat, field + 8) / 1e6;
     // Reading the real clock is slow for the tracer (`traps.ts`).
-    if (ms > this.#latestRealTime) this.#latestRealTime = Date.now() + CLOCK_LAG;
+    if (ms > this.#latestRealTime) this.#latestRealTime = Date.now() + COARSE_CLOCK_LAG_MS;
     return ms >= this.#realStartTime && ms <= this.#latestRealTime;
   }
 }
@@ -181,7 +181,7 @@ function encodeVirtualTime(time: number): Buffer {
 }
 
 /** Numbers keys in order of their first appearance. */
-function numberByAppearance<Key>(numbers: Map<Key, number>, key: Key): number {
+function sequentialIdFor<Key>(numbers: Map<Key, number>, key: Key): number {
   if (!numbers.has(key)) numbers.set(key, numbers.size + 1);
   return numbers.get(key)!;
 }

@@ -8,7 +8,7 @@ import { ITIMER_SIGNALS, readSignalMasks, signalBit, onSignalSent } from './sign
 import type { Process, Thread } from './thread.ts';
 import { PROCESS_CHANGED, type Threads } from './threads.ts';
 
-const TERMINAL_STOPS: readonly number[] = [signals.SIGTSTP, signals.SIGTTIN, signals.SIGTTOU];
+const TERMINAL_STOP_SIGNALS: readonly number[] = [signals.SIGTSTP, signals.SIGTTIN, signals.SIGTTOU];
 const [SI_USER, CLD_STOPPED, CLD_CONTINUED, SI_KERNEL] = [0, 5, 6, 0x80];
 
 /** A process has stopped or continued. */
@@ -32,7 +32,7 @@ export class Jobs {
 
   /** Returns whether `signal` stops the process of `thread` when it is sent now. */
   isStoppedBy(thread: Thread, signal: number): boolean {
-    if (!TERMINAL_STOPS.includes(signal)) return signal === signals.SIGSTOP;
+    if (!TERMINAL_STOP_SIGNALS.includes(signal)) return signal === signals.SIGSTOP;
     const { blocked, ignored, caught } = readSignalMasks(thread);
     return ((blocked | ignored | caught) & signalBit(signal)) === 0n;
   }
@@ -57,12 +57,12 @@ export class Jobs {
       return 0;
     }
     if (signal === signals.SIGCHLD || ITIMER_SIGNALS.includes(signal))
-      thread.editSignalInfo((info) => this.correctInfo(thread.process, info));
+      thread.editSignalInfo((info) => this.rewriteSignalInfo(thread.process, info));
     return signal;
   }
 
   /** Edits the `siginfo_t` of a signal that `receiver` takes, if the tracer has sent it or if it has real times. */
-  correctInfo(receiver: Process, info: Buffer): void {
+  rewriteSignalInfo(receiver: Process, info: Buffer): void {
     const [signal, code, sender] = [info.readInt32LE(), info.readInt32LE(8), info.readInt32LE(16)];
     if (ITIMER_SIGNALS.includes(signal) && code === SI_USER && sender === process.pid)
       encodeInts(SI_KERNEL, 0, 0, 0).copy(info, 8);

@@ -10,7 +10,7 @@ import type { Threads } from './threads.ts';
 
 export class KernelSignals {
   /** The processes that have asked for signals about a descriptor. */
-  readonly owners = new Set<Process>();
+  readonly ioSignalOwners = new Set<Process>();
   /** The groups in which a process has opened a terminal. */
   readonly terminalUsers = new Set<Group>();
   readonly #threads: Threads;
@@ -21,11 +21,14 @@ export class KernelSignals {
   }
 
   check(): void {
-    if (this.owners.size === 0 && this.terminalUsers.size === 0) return;
-    for (const owner of this.owners) if (owner.threads.size === 0) this.owners.delete(owner);
+    if (this.ioSignalOwners.size === 0 && this.terminalUsers.size === 0) return;
+    for (const owner of this.ioSignalOwners) if (owner.threads.size === 0) this.ioSignalOwners.delete(owner);
     for (const process of this.#threads.processes.values()) {
       const [thread] = process.threads;
-      if (thread === undefined || !(this.owners.has(process) || this.terminalUsers.has(process.group)))
+      if (
+        thread === undefined ||
+        !(this.ioSignalOwners.has(process) || this.terminalUsers.has(process.group))
+      )
         continue;
       const { pending, blocked } = readSignalMasks(thread);
       // A blocked signal stays pending, and must not make its process urgent at every step.

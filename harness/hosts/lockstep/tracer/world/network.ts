@@ -34,7 +34,7 @@ const SEGMENT_HEADER_SIZE = 60;
 const [LOOPBACK, MULTICAST] = [127, 224];
 const RANDOM_RESOLUTION = 1 << 30;
 
-interface Attempt {
+interface ConnectAttempt {
   readonly socket: Descriptor;
   readonly address: Buffer;
   readonly link: LinkState;
@@ -50,7 +50,7 @@ export class Network {
   /** By the socket's inode. */
   readonly #outboxes = new Map<string, Outbox>();
   /** Connection attempts that wait for a link to heal. */
-  #pendingConnects: Attempt[] = [];
+  #pendingConnects: ConnectAttempt[] = [];
   #blackholeAddress = '';
   #harnessAddress = '';
   #ports = 0;
@@ -108,7 +108,7 @@ export class Network {
    * Whether a node's packets to `address` would leave the sandbox. The router refuses those, but limits the rate of its
    * refusals in real time.
    */
-  isOutside(address: Buffer): boolean {
+  isExternalAddress(address: Buffer): boolean {
     const host = hostOf(address);
     if (this.#blackholeAddress === '' || host === '' || Object.hasOwn(this.links.endpoints, host))
       return false;
@@ -146,7 +146,7 @@ export class Network {
       disconnect(socket);
       return -errno.ECONNRESET;
     }
-    if (this.#holdBack(socket, link, bytes)) {
+    if (this.#queueInOutbox(socket, link, bytes)) {
       link.offered += bytes.length;
       return bytes.length;
     }
@@ -180,13 +180,13 @@ export class Network {
   /** Returns true if the shutdown will happen later, behind the held data. */
   holdShutdown(socket: Descriptor, how: number): boolean {
     const link = this.#linkOfStream(socket);
-    return link !== undefined && this.#holdBack(socket, link, how);
+    return link !== undefined && this.#queueInOutbox(socket, link, how);
   }
 
   /** Call before a descriptor is closed. Returns true if the tracer keeps the connection open for now. */
   beforeClose(socket: Descriptor): boolean {
     const link = this.#linkOfStream(socket);
-    return link !== undefined && this.#holdBack(socket, link, Buffer.alloc(0));
+    return link !== undefined && this.#queueInOutbox(socket, link, Buffer.alloc(0));
   }
 
   /** Whether closing or shutting down any socket could have to wait. */
@@ -200,7 +200,7 @@ export class Network {
     return isInternet && isStream ? this.links.linkOfConnection(socket) : undefined;
   }
 
-  #holdBack(socket: Descriptor, link: LinkState, content: Buffer | number): boolean {
+  #queueInOutbox(socket: Descriptor, link: LinkState, content: Buffer | number): boolean {
     const { inode } = socket;
     let outbox = this.#outboxes.get(inode);
     if (outbox === undefined && link.cut !== 'stall' && link.shape === null) return false;

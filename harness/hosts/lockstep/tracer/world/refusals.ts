@@ -3,7 +3,7 @@
  * the program, so the run ends as unsupported. Many programs try a call and carry on without it, so the refusal counts
  * as the cause only if the process did nothing but report an error and end, or if it named the error shortly before.
  */
-import { REFUSED_CALL } from '../../protocol.ts';
+import { REFUSED_CALL_MESSAGE } from '../../protocol.ts';
 import { syscallName, syscallNumber, splitWords } from '../../syscall-names.ts';
 import { errno, signals } from '../kernel/libc.ts';
 import { describeThread, type Process, type Thread } from './thread.ts';
@@ -13,7 +13,9 @@ const WRITE_CALLS = syscallSet('write writev');
 /** The calls of a program that is ending. */
 const EXIT_CALLS = syscallSet('exit exit_group futex kill tkill tgkill wait4 waitid');
 /** The calls of a parent that collects the output of a failed child. */
-const COLLECTING_CALLS = syscallSet('read poll ppoll select pselect6 epoll_wait epoll_pwait rt_sigsuspend');
+const OUTPUT_READING_CALLS = syscallSet(
+  'read poll ppoll select pselect6 epoll_wait epoll_pwait rt_sigsuspend',
+);
 /** For how many of a process's steps a refusal counts as the cause, if the process has not named the error, and if it has. */
 const BLAME_WINDOW_STEPS = { silent: 100, named: 2000 } as const;
 /** Longer writes are data, not messages. */
@@ -39,7 +41,7 @@ interface Refusal {
   readonly description: string;
   /** Matches the ways in which a program names the error. */
   readonly pattern: RegExp;
-  isNamed: boolean;
+  wasErrorPrinted: boolean;
   /** Whether the refusal has ended a child of this process. */
   isInherited: boolean;
   stepsLeft: number;
@@ -47,7 +49,7 @@ interface Refusal {
 
 export class Refusals {
   /** Why the run cannot continue, once a refusal has ended the command or a process that the driver started. */
-  fatal: string | undefined;
+  fatalReason: string | undefined;
   readonly #latestByProcess = new Map<Process, Refusal>();
 
   /** Returns the result of the thread's current call, which fails with `error`. */
@@ -55,9 +57,9 @@ export class Refusals {
     if (thread.isDriver) return -error;
     const call = syscallName(thread.syscall);
     this.#latestByProcess.set(thread.process, {
-      description: `${describeThread(thread)} ${REFUSED_CALL} ${call}`,
+      description: `${describeThread(thread)} ${REFUSED_CALL_MESSAGE} ${call}`,
       pattern: new RegExp(`${ERROR_TEXTS[error]}|${call.replace(/_setup$/, '')}`, 'i'),
-      isNamed: false,
+      wasErrorPrinted: false,
       isInherited: false,
       stepsLeft: BLAME_WINDOW_STEPS.silent,
     });
@@ -72,9 +74,9 @@ export class Refusals {
       EXIT_CALLS.has(syscall) ||
       (WRITE_CALLS.has(syscall) && [1, 2].includes(thread.int(0))) ||
       (refusal.isInherited &&
-        COLLECTING_CALLS.has(syscall) &&
+        OUTPUT_READING_CALLS.has(syscall) &&
         (thread.task === undefined || thread.wakeup !== 'timeout'));
-    refusal.stepsLeft = refusal.isNamed || isEnding ? refusal.stepsLeft - 1 : 0;
+    refusal.stepsLeft = refusal.wasErrorPrinted || isEnding ? refusal.stepsLeft - 1 : 0;
   }
 
   /** Call with the bytes that a process writes to a file, a pipe or a local socket. */
@@ -86,7 +88,7 @@ export class Refusals {
       !refusal.pattern.test(bytes.toString('latin1'))
     )
       return;
-    refusal.isNamed = true;
+    refusal.wasErrorPrinted = true;
     refusal.stepsLeft = BLAME_WINDOW_STEPS.named;
   }
 
@@ -96,12 +98,12 @@ export class Refusals {
     this.#latestByProcess.delete(process);
     const hasFailed = (status & 0x7f) === 0 ? status !== 0 : CRASH_SIGNALS.includes(status & 0x7f);
     if (refusal === undefined || refusal.stepsLeft === 0 || !hasFailed || parent === undefined) return;
-    if (parent === 'root' || parent.group.isDriver) this.fatal ??= refusal.description;
+    if (parent === 'root' || parent.group.isDriver) this.fatalReason ??= refusal.description;
     else
       this.#latestByProcess.set(parent, {
         ...refusal,
         isInherited: true,
-        stepsLeft: refusal.isNamed ? BLAME_WINDOW_STEPS.named : BLAME_WINDOW_STEPS.silent,
+        stepsLeft: refusal.wasErrorPrinted ? BLAME_WINDOW_STEPS.named : BLAME_WINDOW_STEPS.silent,
       });
   }
 }

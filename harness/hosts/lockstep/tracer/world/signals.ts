@@ -66,7 +66,7 @@ export function isInterrupted(thread: Thread, wait: Wait): boolean {
 
 /** Makes each signal descriptor of the process readable exactly while one of its signals is pending. */
 export function updateSignalDescriptors(process: Process): void {
-  for (const descriptor of process.descriptors.known.values()) {
+  for (const descriptor of process.descriptors.copiesByFd.values()) {
     const { substitute } = descriptor;
     if (!(substitute instanceof SignalDescriptor)) continue;
     const isPending = [...process.threads].some(

@@ -16,7 +16,7 @@ const SIOCOUTQ = 0x5411;
  * The size in bytes above which the kernel may still be delivering a write to an Internet socket after the system call
  * has returned. The tracer waits for the delivery of such a write (`awaitDelivery`).
  */
-const LARGE_WRITE = 16 * 1024;
+const LARGE_WRITE_BYTES = 16 * 1024;
 const MAX_YIELDS = 8;
 const V4_MAPPED = Buffer.from('00000000000000000000ffff', 'hex');
 
@@ -107,7 +107,7 @@ export function send(socket: Descriptor, bytes: Buffer, to?: Buffer): number {
     to ?? null,
     to?.length ?? 0,
   );
-  if (sent > LARGE_WRITE && socketTypeOf(socket).isInternet) awaitDelivery(socket);
+  if (sent > LARGE_WRITE_BYTES && socketTypeOf(socket).isInternet) awaitDelivery(socket);
   return sent;
 }
 

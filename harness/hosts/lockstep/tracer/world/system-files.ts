@@ -123,18 +123,18 @@ function processStat(request: Request): string {
     String(RESIDENT_PAGES),
   );
   fields.fill('0', 36, 42);
-  fields[36] = String(request.world.processors.currentOf(describedThread(request)));
+  fields[36] = String(request.world.processors.currentOf(threadOfProcPath(request)));
   return stat.slice(0, end) + fields.join(' ');
 }
 
 /** Returns the thread that a file in `/proc` describes, or the reader if that thread has ended. */
-function describedThread({ path, thread, world }: Request): Thread {
+function threadOfProcPath({ path, thread, world }: Request): Thread {
   const [, pid, tid = pid] = /^\/proc\/(\d+)(?:\/task\/(\d+))?/.exec(path)!;
   return world.threads.find(Number(tid)) ?? thread;
 }
 
 function processStatus(request: Request): string {
-  const allowed = request.world.processors.allowedFor(describedThread(request));
+  const allowed = request.world.processors.allowedFor(threadOfProcPath(request));
   return readRealFile(request.path)
     .replace(/^State:\t(.).*$/m, (_, shown: string) => `State:\t${stateLetterOf(request, shown)} (traced)`)
     .replace(/^((?:Vm|Rss)\w+:).*$/gm, `$1\t${RESIDENT_PAGES * 4} kB`)

@@ -9,11 +9,11 @@ import { Timers, type IntervalTimer } from './timers.ts';
 import { Tracee } from '../kernel/tracee.ts';
 
 /** Lets the kernel run the system call unchanged. */
-export const PASS = 'pass';
+export const PASS_THROUGH = 'pass';
 /** Makes the thread issue the system call again. */
 export const RESTART = 'restart';
-/** What a handler returns: the result of the system call, `PASS` or `RESTART`. */
-export type Outcome = number | typeof PASS | typeof RESTART;
+/** What a handler returns: the result of the system call, `PASS_THROUGH` or `RESTART`. */
+export type Outcome = number | typeof PASS_THROUGH | typeof RESTART;
 
 /** The conditions that end a wait. The thread stays stopped at its system call meanwhile. */
 export interface Wait {
@@ -167,17 +167,17 @@ export class Thread extends Tracee {
   /** When the thread was first found spinning since its last system call. */
   spinningSince: number | undefined;
   /** How often the thread was stopped while spinning. */
-  cycleStops = 0;
+  spinStopCount = 0;
   /** How many quiet calls the thread has made in a row. */
-  quietCalls = 0;
+  consecutiveQuietCalls = 0;
   /** Whether the thread has stopped because it read the clock many times without another system call. */
   isBusy = false;
   /** For how many ns the thread was held since it read the clock. Undefined if it has waited since then. */
   heldSinceClockRead: number | undefined;
   /** How many turns the thread has begun. */
-  turns = 0;
+  turnCount = 0;
   /** Whether the thread has created another thread of its process. */
-  isCreator = false;
+  hasCreatedThread = false;
   /** The latest series of polls that did not wait, and the turn of its last poll. */
   polls = { length: 0, turn: 0 };
   /** The processors that the thread has been restricted to. */

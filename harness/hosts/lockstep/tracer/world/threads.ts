@@ -73,7 +73,7 @@ export class Threads {
     const isThread = sys.tgkill(process.pid, tid, 0) === 0;
     const child = isThread ? this.#add(tid, process) : this.addProcess(tid, process.group, process);
     if (!isThread && parent.sharesMemoryWithChild(process.memory)) child.process.memoryId = process.memoryId;
-    parent.isCreator ||= isThread;
+    parent.hasCreatedThread ||= isThread;
     child.affinity = parent.affinity;
     child.priority = inheritedPriority(parent.priority);
     return child;

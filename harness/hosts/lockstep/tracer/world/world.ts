@@ -130,7 +130,7 @@ export class World {
     parent?.endedChildren.set(process.pid, process.cpu.time + process.childrenTime);
     this.refusals.processEnded(process, status, process === this.root ? 'root' : parent);
     this.futexes.wakeChanged(process);
-    for (const descriptor of process.descriptors.known.values()) this.network.beforeClose(descriptor);
+    for (const descriptor of process.descriptors.copiesByFd.values()) this.network.beforeClose(descriptor);
     // The parent gets SIGCHLD, and children may have asked for a signal at their parent's death. If the process was an
     // orphan, its new parent is unknown, so every process is checked for a signal.
     const isOrphan = parent === undefined;
