@@ -64,7 +64,7 @@ test('a Jepsen membership fault lasts until every node that left has joined agai
   expect(windowsOf(actions.join('\n'))).toEqual([['membership', null, 10, 45]]);
 });
 
-test('a Jepsen kill that threw an exception is not counted as a fault, and an unknown action is named', () => {
+test('a Jepsen kill that threw an exception is not counted as a fault, and the summary lists an unknown action as not counted', () => {
   const history = ops(
     ['kill', 'kill', 'start', 'start', 'bitflip', 'bitflip']
       .map((f, at) => `${at} nemesis info ${f}`)

@@ -61,7 +61,7 @@ test.each(['ok', 'fail'] as const)(
   },
 );
 
-test('the message trace follows a value to every node that lacked it, and ignores similar values', async () => {
+test('the trace of a broadcast value shows its messages to the nodes that missed it, and ignores the same number in other fields', async () => {
   const file = writeMessageLog(`
     5  c1 n0 {"type":"broadcast","message":1,"msg_id":1}
     7  n0 n1 {"type":"gossip","round":7,"seen":[1]}

@@ -54,7 +54,7 @@ describe.skipIf(!hasRedis)(needsRedis, { tags: ['deep'] }, () => {
   };
   const EXPLORE = ['explore', 'small.yaml', '--seeds', '9', '--keep-going', '--json'];
 
-  test('workers find the same failures as one machine, and a failing run is returned whole and shrunk', async () => {
+  test('workers find the same failures as one machine, and explore receives the folder of a failing run and shrinks it', async () => {
     const worker = start('worker', '--jobs', '1');
     const asked = await start(...EXPLORE);
     worker.kill('SIGTERM');

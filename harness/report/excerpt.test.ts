@@ -39,7 +39,7 @@ test('a history excerpt finds operations by value if the check names no op', () 
   expect(excerptOf(evidence, 2000)).toMatchObject({ focus: 1400, involved: [{ id: 1400 }] });
 });
 
-test('without evidence or times, an excerpt has the end of the history, positioned by index', () => {
+test('if a finding names no operation and the history has no times, the excerpt shows the last operations by index', () => {
   const { focus, hasTimes, operations } = excerptOf({}, 2000, 0);
   expect([focus, hasTimes, operations.at(-1)!.until]).toEqual([3998, false, 3999]);
 });

@@ -28,7 +28,7 @@ function attemptFinalWrite(
   });
 }
 
-test('a healthy system gets one final write to test its recovery, which uses a function that has succeeded before', async () => {
+test('if the system answers, the final write takes one attempt and uses a type of operation that succeeded earlier', async () => {
   expect(await attemptFinalWrite(['get', 'delete', 'put'], () => OK)).toEqual({
     invocation: { f: 'put' },
     completion: OK,

@@ -142,7 +142,7 @@ describe('violations', () => {
   });
 });
 
-test('the Raft invariants count only pairs of statuses from different nodes as comparisons', () => {
+test('a Raft invariant reports that it compared nothing until a second node has a status', () => {
   const [, match, stays] = invariants.map((make) => make());
   for (const invariant of [match!, stays!]) {
     invariant.observe(sample(['n1', { committed: [COMMITTED_ENTRY] }], 0));

@@ -349,7 +349,7 @@ describe('settings', () => {
       latency: steady,
     });
   });
-  test('shrinking keeps only the failing check', async () => {
+  test('shrinking removes all checks but the failing one from the plan', async () => {
     const both: Plan = { ...plan, checks: ['linearizable', 'sequential'] };
     expect((await applyPass(onlyFailingCheck('sequential'), both, () => true)).checks).toEqual([
       'sequential',
