@@ -229,8 +229,7 @@ function scriptOf(
 function refuseFailures({ dialect }: Server, played: readonly PlayedStatement<ScriptStep>[]): void {
   const failed = played.find(
     ({ error, answered }) =>
-      answered === undefined ||
-      (error !== undefined && !dialect.conflictErrorCodes.includes(error.split(':')[0]!)),
+      answered === undefined || (error !== undefined && !dialect.conflicts.includes(error.split(':')[0]!)),
   );
   if (failed !== undefined)
     throw new SetupError(

@@ -85,7 +85,7 @@ export class SqlAdapter implements Adapter {
     try {
       return statement.outcome(await query(statement.text, {}, statement.values));
     } catch (error) {
-      return dialect.noEffectOutcome(error, !isRead(invocation)) ?? Promise.reject(error);
+      return dialect.noEffect(error, !isRead(invocation)) ?? Promise.reject(error);
     }
   }
 
@@ -120,7 +120,7 @@ export class SqlAdapter implements Adapter {
       if (transaction.isPastPrepare) throw error;
       const isAnswer = error instanceof TransactionAbandonedError || dialect.codeOf(error) !== undefined;
       const outcome: Outcome | undefined =
-        dialect.noEffectOutcome(error, attempt.wasSent && !isRead(invocation)) ??
+        dialect.noEffect(error, attempt.wasSent && !isRead(invocation)) ??
         (isAnswer && !attempt.wasSent ? { kind: 'declined', error: errorText(error) } : undefined);
       // `createAdapterClient` closes the connection after an error or a refusal, which also rolls back.
       if (outcome === undefined) throw error;

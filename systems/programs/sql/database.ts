@@ -147,7 +147,7 @@ export class Database {
         return sent;
       } catch (error) {
         const code = this.dialect.codeOf(error);
-        if (code !== undefined && !this.dialect.conflictErrorCodes.includes(code)) throw error;
+        if (code !== undefined && !this.dialect.conflicts.includes(code)) throw error;
         // Another fault has made the node unavailable, or transactions keep winning the locks.
         if (code === undefined || tries === MAX_ATTEMPTS) throw new ActionSkipped(errorText(error));
       }

@@ -42,16 +42,16 @@ export interface Dialect {
   load(): void;
   /** Rejects after `timeout` ms. `isolation` is a hint for client libraries that can set the level while connecting. */
   connect(address: Address, login: Login, timeout: number, isolation?: string): Promise<Connection>;
-  /** Turns off the server's own repetition of statements, which would invalidate `noEffectOutcome`. */
+  /** Turns off the server's own repetition of statements, which would invalidate `noEffect`. */
   forbidRetries?(connection: Connection): Promise<void>;
   isStandby(connection: Connection): Promise<boolean>;
   /** Returns the error's code if the server sent the error, and undefined for a broken connection. */
   codeOf(error: unknown): string | undefined;
   /** Returns an outcome only if the error is known to guarantee that nothing was committed. */
-  noEffectOutcome(error: unknown, wasCommitSent: boolean): NoEffectOutcome | undefined;
+  noEffect(error: unknown, wasCommitSent: boolean): NoEffectOutcome | undefined;
   isDuplicate(error: unknown): boolean;
   /** The codes of errors that mean a conflict with another transaction, so that a later try may succeed. */
-  readonly conflictErrorCodes: readonly string[];
+  readonly conflicts: readonly string[];
 }
 
 /** Closes the connection if `work` takes longer than `timeout` ms, which makes its pending query reject. */

@@ -58,13 +58,13 @@ export const mysql: Dialect = {
     return !['0', 'OFF'].includes(String(rows?.[0]?.['standby']));
   },
   codeOf,
-  noEffectOutcome(error, wasCommitSent) {
+  noEffect(error, wasCommitSent) {
     const code = codeOf(error) ?? '';
     if (code === 'ER_LOCK_DEADLOCK' && !wasCommitSent) return { kind: 'declined', error: code };
     return Object.hasOwn(NO_EFFECT_ERRORS, code) ? { kind: NO_EFFECT_ERRORS[code]!, error: code } : undefined;
   },
   isDuplicate: (error) => codeOf(error) === 'ER_DUP_ENTRY',
-  conflictErrorCodes: ['ER_LOCK_DEADLOCK', 'ER_LOCK_WAIT_TIMEOUT', 'ER_CHECKREAD'],
+  conflicts: ['ER_LOCK_DEADLOCK', 'ER_LOCK_WAIT_TIMEOUT', 'ER_CHECKREAD'],
 };
 
 /** Selects no database, because a server that Faultline has not set up may lack the default one. */

@@ -76,12 +76,12 @@ export const postgres: Dialect = {
     }
   },
   codeOf,
-  noEffectOutcome(error) {
+  noEffect(error) {
     const code = codeOf(error) ?? '';
     return Object.hasOwn(NO_EFFECT_ERRORS, code) ? { kind: NO_EFFECT_ERRORS[code]!, error: code } : undefined;
   },
   isDuplicate: (error) => codeOf(error) === '23505',
-  conflictErrorCodes: ['40001', '40P01', '55P03'],
+  conflicts: ['40001', '40P01', '55P03'],
 };
 
 async function connect(
