@@ -41,8 +41,9 @@ interface LinkState {
   cutSince: number;
   cutDurationMs: number;
   shape: Shape | null;
-  /** Start time of the current packet fault, if any. `packetFaultDurationMs` is the total duration of earlier ones. In ms. */
+  /** When the current packet fault started, in ms, or undefined if none is active. */
   packetFaultSince: number | undefined;
+  /** The total duration of the packet faults that have ended. */
   packetFaultDurationMs: number;
 }
 
