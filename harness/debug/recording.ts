@@ -59,7 +59,7 @@ export function commandRecording(
   const holds: HoldOptions | undefined =
     summary.holds &&
     (folder === seedFolder
-      ? { ...holdOptionsOf(settings), slowsLoops: summary.holds.hasSlowedLoops }
+      ? holdOptionsOf(settings)
       : { list: readHolds(folder)?.held.map(({ hold }) => hold) ?? [] });
   return recordingOf(
     { ...place, surroundings: seedFolder },

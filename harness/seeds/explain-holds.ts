@@ -35,9 +35,14 @@ export async function explainHolds(
 ): Promise<HoldExplanation | undefined> {
   const deadline = performance.now() + budget;
   const original = await runs
-    .run(argv, seed, signal, (run) => ({ signatures: signaturesOf(run), holds: holdsOf(run) }))
+    .run(argv, seed, signal, (run) => ({
+      signatures: signaturesOf(run),
+      holds: holdsOf(run),
+      loops: run.holds?.loops,
+    }))
     .catch((error: unknown) => (signal.aborted ? undefined : Promise.reject(error as Error)));
   if (original === undefined || original.signatures.length === 0) return undefined;
+  const { loops } = original;
   const recurs = (run: TracedRun): boolean => {
     const now = signaturesOf(run);
     return original.signatures.every((signature) => now.includes(signature));
@@ -47,7 +52,7 @@ export async function explainHolds(
     best = await fewestHolds(best, async (list) => {
       if (performance.now() > deadline) throw new OutOfTimeError();
       onProgress?.(best.length, count++);
-      const held = await runs.runWith(argv, seed, { list }, signal, (run) =>
+      const held = await runs.runWith(argv, seed, { list, loops }, signal, (run) =>
         recurs(run) ? holdsOf(run) : undefined,
       );
       if (held !== undefined && held.length <= best.length) best = held;
@@ -57,7 +62,7 @@ export async function explainHolds(
     if (!(error instanceof OutOfTimeError) && !signal.aborted) throw error;
     isMinimal = false;
   }
-  return runs.runWith(argv, seed, { list: best, locates: true }, undefined, (run) => {
+  return runs.runWith(argv, seed, { list: best, loops, locates: true }, undefined, (run) => {
     if (!recurs(run)) return undefined;
     const held = readHolds(run.folder)?.held ?? [];
     onShrunk?.(run);

@@ -1,7 +1,9 @@
 /** Collects what kept the seeds of a command from using holds as intended. */
 import { unmatchedText } from '../hosts/lockstep/holds/hold-text.ts';
-import type { HoldOptions, HoldSummary } from '../hosts/lockstep/holds/hold.ts';
+import type { HoldOptions } from '../hosts/lockstep/holds/hold.ts';
+import type { TracerSummary } from '../hosts/lockstep/protocol.ts';
 import { plural } from '../words/text.ts';
+import { hasPassed } from './loop-runs.ts';
 import { DROP_REASONS, type HoldDropReason } from './sound-run.ts';
 
 export class HoldNotes {
@@ -10,12 +12,17 @@ export class HoldNotes {
   readonly #hasHoldList: boolean;
   #unmatchedNames: readonly string[] | undefined;
   #hasHeld = false;
+  #preemptedSeeds = 0;
+  #slowedFailures = 0;
 
   constructor(options: HoldOptions | undefined) {
     this.#hasHoldList = (options?.list?.length ?? 0) > 0;
   }
 
-  add(summary: HoldSummary | undefined, dropped: HoldDropReason | undefined): void {
+  add(run: TracerSummary, dropped: HoldDropReason | undefined): void {
+    const summary = run.holds;
+    if (summary?.hasPreemptedLoops === true) this.#preemptedSeeds++;
+    if (summary?.hasSlowedLoops === true && !hasPassed(run)) this.#slowedFailures++;
     if (dropped !== undefined) this.#droppedCounts.set(dropped, (this.#droppedCounts.get(dropped) ?? 0) + 1);
     for (const compiler of summary?.compilers ?? []) this.#compilers.add(compiler);
     this.#hasHeld ||= (summary?.count ?? 0) > 0 || dropped !== undefined;
@@ -36,6 +43,16 @@ export class HoldNotes {
       ...[...this.#droppedCounts].map(
         ([why, seeds]) => `${plural(seeds, 'seed')} ran without holds, because ${DROP_REASONS[why]}.`,
       ),
+      ...(this.#preemptedSeeds === 0
+        ? []
+        : [
+            `In ${plural(this.#preemptedSeeds, 'seed')}, a loop without system calls was preempted, so it made far fewer iterations than it would natively.`,
+          ]),
+      ...(this.#slowedFailures === 0
+        ? []
+        : [
+            `In ${plural(this.#slowedFailures, 'failing seed')}, a busy loop was slowed down, because it outlasted --limit at full speed. Raise --limit if it may end later.`,
+          ]),
       ...(compilers === ''
         ? []
         : [`The seeds also ran ${compilers}. Build first and run only the tests, which is faster.`]),

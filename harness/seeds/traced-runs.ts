@@ -3,6 +3,7 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import type { HoldOptions } from '../hosts/lockstep/holds/hold.ts';
 import type { CommandOptions } from '../hosts/lockstep/command.ts';
+import { readSummary } from '../hosts/lockstep/comparison.ts';
 import { keepTracers, OUTPUT_FILE, runInLockstep, type TracerSummary } from '../hosts/lockstep/index.ts';
 import type { ReplaySettings } from '../runner/executor.ts';
 import { recordCommandSurroundings, type CommandSurroundings } from '../runner/surroundings.ts';
@@ -11,6 +12,7 @@ import { describeFailure } from '../words/failure-cause.ts';
 import type { RunSettings } from './engine.ts';
 import { HoldNotes } from './hold-notes.ts';
 import { holdOptionsOf } from './hold-settings.ts';
+import { LoopRuns } from './loop-runs.ts';
 import { followOutput, lastLines } from './output-file.ts';
 import { runWithHoldFallback, type HoldDropReason } from './sound-run.ts';
 
@@ -39,7 +41,10 @@ export interface TracedOptions extends ReplaySettings {
 /** The run's folder is removed after this returns, unless it moves the folder. */
 type RunCallback<T> = (run: TracedRun) => T | Promise<T>;
 
-type RunOnce = (holds: HoldOptions | undefined, isShown: boolean, dumps?: boolean) => Promise<TracedRun>;
+type RunOnce = (
+  holds: HoldOptions | undefined,
+  options?: { readonly isShown: boolean; readonly dumps: boolean | undefined; readonly seedOffset: number },
+) => Promise<TracedRun>;
 
 /** What one run does differently from the others of its seed. */
 type RunVariation = Pick<CommandOptions, 'branches' | 'coverage' | 'timeout' | 'tools'>;
@@ -84,6 +89,9 @@ export function tracedRuns(
   };
   const configured = holdOptionsOf(settings);
   const notes = new HoldNotes(configured);
+  const recordedLoops =
+    replaying.recording === undefined ? undefined : readSummary(replaying.recording)?.holds?.loops;
+  const loopRuns = new LoopRuns(settings.limit, recordedLoops?.endless);
 
   /** Gives `work` a function that runs the seed, and removes the folders of those runs afterwards. */
   async function withRuns<T>(
@@ -95,7 +103,8 @@ export function tracedRuns(
   ): Promise<T> {
     const folders: string[] = [];
     try {
-      return await work(async (holds, isShown, dumps) => {
+      return await work(async (holds, once) => {
+        const { isShown, dumps, seedOffset = 0 } = once ?? {};
         makeFolder(parent);
         const folder = mkdtempSync(join(parent, '.running-'));
         folders.push(folder);
@@ -105,7 +114,7 @@ export function tracedRuns(
           ...options,
           tools: { dumps },
           ...variation,
-          seed,
+          seed: (seed + seedOffset) >>> 0,
           cpus: settings.cpus,
           holds,
           folder,
@@ -128,12 +137,14 @@ export function tracedRuns(
       withRuns(argv, seed, signal, async (once) => {
         const first = configured && { ...configured, locates: onOutput !== undefined };
         let shown: Promise<TracedRun> | undefined;
-        const { run, dropped } = await runWithHoldFallback(first, (holds) =>
-          shown ? once(holds, false, dumps) : (shown = once(holds, true, dumps)),
-        );
-        notes.add(run.holds, dropped);
-        if (run !== (await shown) && onOutput !== undefined) {
-          onOutput(`\nThe same seed without ${dropped === undefined ? 'slowing busy loops' : 'holds'}:`);
+        const { run, dropped } = await runWithHoldFallback(first, loopRuns, (holds, seedOffset = 0) => {
+          const started = once(holds, { isShown: shown === undefined, dumps, seedOffset });
+          shown ??= started;
+          return started;
+        });
+        notes.add(run, dropped);
+        if (run.folder !== (await shown)?.folder && onOutput !== undefined) {
+          onOutput(`\nThe same seed ${describeRerun(run, dropped)}:`);
           followOutput(run.outputFile, onOutput)();
         }
         return use({ ...run, dropped });
@@ -143,9 +154,15 @@ export function tracedRuns(
         argv,
         seed,
         signal,
-        async (once) => use(await once(holds && { ...holds, only: configured?.only }, false)),
+        async (once) => use(await once(holds && { loops: recordedLoops, ...holds, only: configured?.only })),
         variation,
       ),
     close: keepTracers(),
   };
+}
+
+function describeRerun({ holds }: TracedRun, dropped: HoldDropReason | undefined): string {
+  if (dropped !== undefined) return 'without holds';
+  if (holds?.hasPreemptedLoops === true) return 'with a loop preempted that makes no system call';
+  return holds?.hasSlowedLoops === true ? 'with busy loops slowed later' : 'without slowing busy loops';
 }

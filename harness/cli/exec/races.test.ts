@@ -91,22 +91,6 @@ describe.runIf(canRun)('faultline exec with holds', { tags: ['deep'] }, () => {
     },
   );
 
-  test('exec slows down a loop that polls the clock, unless that makes the seed fail', async () => {
-    const cwd = await buildFixtures('cc -O2 -pthread -o correct correct.c');
-    const polling = await faultlineIn(cwd, 'exec', '--', './correct', 'polling');
-    expect(polling.stdout).toMatch(/^\nPASSED seed 1 .*, \d{1,3} steps/);
-    const timed = await faultlineIn(cwd, 'exec', '--', './correct', 'long-loop');
-    expect(timed.stdout).toMatch(/error: seconds[^]*without slowing busy loops:\n+PASSED/);
-  });
-
-  test("exec slows down a spinning loop that signals keep interrupting, and the run's hash is reproducible", async () => {
-    const cwd = await buildFixtures('cc -O2 -o spin preempted-spin.c');
-    const run = () => faultlineIn(cwd, 'exec', '--seed', '1', '--json', '--', './spin');
-    const [first, second] = [await run(), await run()];
-    expect(first.stderr).toMatch(/PASSED seed 1 .*, \d{1,3} steps/);
-    expect(second.stdout).toContain(/"1": "\w+"/.exec(first.stdout)![0]);
-  });
-
   test.runIf(isInstalled('go'))(
     'exec builds Go tests once, and runs each package in its folder',
     async () => {

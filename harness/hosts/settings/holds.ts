@@ -16,6 +16,22 @@ export interface Hold {
   readonly for: number;
 }
 
+/** A loop that makes no system call until another thread tells it to stop. */
+export interface EndlessLoop {
+  /** The id of the executable or library. */
+  readonly binary: string;
+  /** The addresses of the loop's sites in that file. */
+  readonly sites: readonly number[];
+}
+
+/** How a run treats threads that loop without blocking. */
+export interface LoopOptions {
+  /** The virtual time in ms from which they get long sleeps, which save CPU time but may cause a timeout. */
+  readonly slowFrom?: number | undefined;
+  /** The loops to preempt by a breakpoint. */
+  readonly endless: readonly EndlessLoop[];
+}
+
 export interface HoldOptions {
   /** The holds to repeat. By default, the seed draws them. */
   readonly list?: readonly Hold[] | undefined;
@@ -23,8 +39,7 @@ export interface HoldOptions {
   readonly only?: readonly string[] | undefined;
   /** Sets the breakpoints but holds no thread. The run then differs only if a program notices them. */
   readonly isDry?: boolean | undefined;
-  /** Lets a process sleep that loops without blocking, which saves CPU time but may cause a timeout. */
-  readonly slowsLoops?: boolean | undefined;
+  readonly loops?: LoopOptions | undefined;
   /** Looks up the function and the source line of each hold. */
   readonly locates?: boolean | undefined;
 }

@@ -32,7 +32,7 @@ export function holdLines(held: readonly HeldThread[], isMinimal: boolean): stri
     longest >= LONG_HOLD_MS
       ? `a long hold (${formatHoldDuration(longest)})`
       : `holds of ${formatHoldDuration(total)} in all`;
-  const warning = `It needs ${what}, so the cause may be a timeout or a sleep that is too short for a busy machine.`;
+  const warning = `It needs ${what}, so either the other threads have much to do meanwhile, or a timeout or a sleep is too short for a busy machine.`;
   return [
     `${head}${shown.length < held.length ? `. The last ${shown.length}` : ''}:`,
     ...shown.map((each) => `  ${holdText(each)}`),

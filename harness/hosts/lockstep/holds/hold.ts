@@ -4,10 +4,10 @@
  */
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import type { Hold } from '../../settings/holds.ts';
+import type { EndlessLoop, Hold, LoopOptions } from '../../settings/holds.ts';
 import type { Location } from '../binaries/locate.ts';
 
-export type { Hold, HoldOptions } from '../../settings/holds.ts';
+export type { EndlessLoop, Hold, HoldOptions } from '../../settings/holds.ts';
 
 /** The tracer writes a `HoldRecord` to this file, beside its summary. */
 export const HOLDS_FILE = 'holds.json';
@@ -43,7 +43,12 @@ export interface HoldRecord {
 export interface HoldSummary {
   readonly count: number;
   readonly hasBreakpoints: boolean;
+  /** The run's own options, which a repetition needs. */
+  readonly loops?: LoopOptions | undefined;
   readonly hasSlowedLoops: boolean;
+  readonly hasPreemptedLoops?: boolean | undefined;
+  /** The loop that ended the run, if another run could preempt it. */
+  readonly stalledLoop?: EndlessLoop | undefined;
   /** The patterns of `only` that matched no code in which threads can be held. Absent if the seed has no holds. */
   readonly unmatched?: readonly string[] | undefined;
   /** The compilers and linkers that ran. */

@@ -5,6 +5,7 @@ import type { Branching } from '../../../../../nemesis/branching.ts';
 import { CLIENTS } from '../../../../../nemesis/host.ts';
 import {
   HOLDS_FILE,
+  type EndlessLoop,
   type Hold,
   type HoldOptions,
   type HoldRecord,
@@ -12,6 +13,7 @@ import {
 } from '../../holds/hold.ts';
 import { syscallNumber } from '../../syscall-names.ts';
 import type { AddressSpace } from '../breakpoints/address-space.ts';
+import type { Breakpoints } from '../breakpoints/breakpoints.ts';
 import type { LoadedFile } from '../breakpoints/loaded-file.ts';
 import type { BreakpointHit, Probe } from '../breakpoints/probe.ts';
 import type { Observer, ObservedStep } from '../schedule/observer.ts';
@@ -22,6 +24,7 @@ import type { Threads } from '../world/threads.ts';
 import type { Timers } from '../world/timers.ts';
 import { BusyLoops } from './busy-loops.ts';
 import { RandomHolds } from './drawn-holds.ts';
+import { findEndlessLoop, LoopPreemption } from './endless-loops.ts';
 import { HoldBudget, HeldThreads } from './held-threads.ts';
 import { HoldLog } from './hold-log.ts';
 import { drawPolicy } from './hold-policy.ts';
@@ -32,12 +35,15 @@ import { isCompiler, Scope } from './scope.ts';
 const EXIT_GROUP = syscallNumber('exit_group');
 /** Noticing a thread that spins takes about as much real time as this many holds. */
 const HOLDS_PER_SPIN = 100;
+/** The virtual time that a loop has used when it is preempted, and when it has spent its budget of clock readings. */
+const [PREEMPTED_SLICE, POLLING_SLICE] = [MILLISECOND, MILLISECOND / 5];
 /** After this many passes, a dry run removes each breakpoint that is hit. */
 const MAX_DRY_RUN_PASSES = 1000;
 
 /** The parts of the world that holds depend on. */
 interface HoldsWorld {
   readonly clock: Clock;
+  readonly breakpoints: Breakpoints;
   readonly threads: Threads;
   readonly timers: Timers;
   readonly streams: Streams;
@@ -80,17 +86,27 @@ export class Holds implements Probe, Observer {
   readonly #exitingThreads = new WeakSet<Thread>();
   #lastAllowance: HoldBudget | undefined;
   readonly #busyLoops: BusyLoops | undefined;
+  readonly #loopOptions: HoldOptions['loops'];
+  /** A second probe, which must see each hit after this one. */
+  readonly loopPreemption: LoopPreemption | undefined;
+  #stalledLoop: EndlessLoop | undefined;
   #hasBreakpoints = false;
   #dryRunPasses = 0;
 
   constructor(
     world: HoldsWorld,
-    { list, only, isDry = false, locates = false, slowsLoops = false }: HoldOptions,
+    { list, only, isDry = false, locates = false, loops }: HoldOptions,
     isForNodes: boolean,
   ) {
     [this.#world, this.#tracesNodes, this.#isDryRun] = [world, isForNodes, isDry];
     const scope = (this.#scope = new Scope(only));
-    this.#busyLoops = slowsLoops ? new BusyLoops() : undefined;
+    this.#loopOptions = loops;
+    if (loops?.slowFrom !== undefined) this.#busyLoops = new BusyLoops(loops.slowFrom * MILLISECOND);
+    if (loops !== undefined && loops.endless.length > 0)
+      this.loopPreemption = new LoopPreemption(
+        loops.endless,
+        (thread) => this.endOfSlowdown(thread) ?? world.clock.deadlineAfter(PREEMPTED_SLICE),
+      );
     this.#log = new HoldLog(locates);
     const policy = list === undefined ? drawPolicy(world.streams.holds, isForNodes) : undefined;
     if (policy !== undefined)
@@ -165,10 +181,19 @@ export class Holds implements Probe, Observer {
   }
 
   onStep({ thread }: ObservedStep): void {
+    this.#busyLoops?.afterStep(thread);
     if (this.#source === undefined) return;
     const state = this.#groupOf(thread.process.group);
     state.steps++;
     state.threads.afterStep(thread);
+  }
+
+  onStall(thread: Thread, isSpinning: boolean): void {
+    const { breakpoints } = this.#world;
+    if (!isSpinning || this.#loopOptions === undefined) return;
+    if (this.#groupOf(thread.process.group).threads.nextEnd < Infinity) return;
+    if (this.#isConcurrent(thread, breakpoints.spaceOf(thread.process)))
+      this.#stalledLoop = findEndlessLoop(thread, breakpoints);
   }
 
   /**
@@ -177,14 +202,14 @@ export class Holds implements Probe, Observer {
    */
   endOfBusyWait(thread: Thread, isSpinning: boolean): number | undefined {
     const end = this.#groups.get(thread.process.group)?.threads.nextEnd ?? Infinity;
-    if (end === Infinity) return isSpinning ? undefined : this.endOfSlowdown(thread);
+    if (end === Infinity) return isSpinning ? undefined : this.endOfSlowdown(thread, POLLING_SLICE);
     if (isSpinning && this.#lastAllowance !== undefined) this.#lastAllowance.holds += HOLDS_PER_SPIN;
     return end;
   }
 
-  /** Call for a thread that loops without blocking while none is held. Returns until when it sleeps, if it must. */
-  endOfSlowdown(thread: Thread): number | undefined {
-    return this.#busyLoops?.sleepDeadline(thread.process, this.#world.clock.now);
+  /** Call for a thread that has looped for `duration` ns without blocking. Returns until when it sleeps, if it must. */
+  endOfSlowdown(thread: Thread, duration = PREEMPTED_SLICE): number | undefined {
+    return this.#busyLoops?.sleepDeadline(thread, this.#world.clock.now, duration);
   }
 
   /** Call once, after all programs have ended. Writes `HOLDS_FILE` to `folder`. */
@@ -192,10 +217,16 @@ export class Holds implements Probe, Observer {
     const held = this.#log.close(this.#world.clock.now);
     const record: HoldRecord = { policy: this.#source?.description ?? 'none', held };
     writeFileSync(join(folder, HOLDS_FILE), `${JSON.stringify(record)}\n`);
-    const unmatched = this.#source?.isFixed === false ? this.#scope.unmatched : undefined;
-    const compilers = [...this.#compilers];
-    const hasSlowedLoops = this.#busyLoops?.hasSlowed === true;
-    return { count: held.length, hasBreakpoints: this.#hasBreakpoints, hasSlowedLoops, unmatched, compilers };
+    return {
+      count: held.length,
+      hasBreakpoints: this.#hasBreakpoints,
+      loops: this.#loopOptions,
+      hasSlowedLoops: this.#busyLoops?.hasSlowed === true,
+      hasPreemptedLoops: this.loopPreemption?.hasPreempted,
+      stalledLoop: this.#stalledLoop,
+      unmatched: this.#source?.isFixed === false ? this.#scope.unmatched : undefined,
+      compilers: [...this.#compilers],
+    };
   }
 
   /** Returns whether the request is settled. Otherwise the site may ask again at its next pass. */

@@ -10,8 +10,8 @@ export const EVENT = { fork: 1, vfork: 2, clone: 3, exec: 4, seccomp: 7, stop: 1
 export const SYSCALL_STOP = signals.SIGTRAP | 0x80;
 /** Interval of the watchdog, in µs. */
 const WATCHDOG_INTERVAL_US = 25_000;
-/** The time until a check that `checkSoon` has asked for, in µs. */
-const EARLY_CHECK_DELAY_US = 500;
+/** The interval and number of the checks that `checkSoon` asks for. */
+const EARLY_CHECKS = { intervalUs: 300, count: 8 } as const;
 /** The CPU time without a system call after which a thread first counts as busy, in ns. */
 const BUSY_THRESHOLD_NS = 40e6;
 
@@ -43,24 +43,23 @@ export class Stops {
   readonly earlyStatuses = new Map<number, number>();
   readonly #status = new Int32Array(1);
   readonly #stallLimitSeconds: number;
+  #earlyChecksLeft = 0;
 
   /** `limit` is how long a thread may keep its turn, in seconds. */
   constructor(limit: number) {
     this.#stallLimitSeconds = limit;
-    throwIfError(
-      'setitimer',
-      sys.setitimer(0, encodeLongs(0, WATCHDOG_INTERVAL_US, 0, WATCHDOG_INTERVAL_US), null),
-    );
+    setWatchdog(WATCHDOG_INTERVAL_US);
   }
 
-  /** Schedules the watchdog's next check after `EARLY_CHECK_DELAY_US` instead of the usual interval. */
+  /** Makes the watchdog check often until the next stop. A single check would be lost if it came before the wait began. */
   checkSoon(): void {
-    sys.setitimer(0, encodeLongs(0, WATCHDOG_INTERVAL_US, 0, EARLY_CHECK_DELAY_US), null);
+    this.#earlyChecksLeft = EARLY_CHECKS.count;
+    setWatchdog(EARLY_CHECKS.intervalUs);
   }
 
   /** Stops the watchdog. */
   close(): void {
-    sys.setitimer(0, encodeLongs(0, 0, 0, 0), null);
+    setWatchdog(0);
   }
 
   /**
@@ -76,6 +75,7 @@ export class Stops {
       const stopped = sys.wait4(awaited, this.#status, WAIT_ALL, null);
       if (stopped === -errno.ECHILD && awaited !== ANY_CHILD) continue;
       if (stopped === -errno.EINTR) {
+        if (this.#earlyChecksLeft > 0 && --this.#earlyChecksLeft === 0) setWatchdog(WATCHDOG_INTERVAL_US);
         const activity = (watchdog ??= this.#createWatchdog(tid))();
         const status = activity === 'asleep' ? undefined : onBusy?.(activity === 'long');
         if (status !== undefined) return status;
@@ -83,6 +83,8 @@ export class Stops {
       }
       throwIfError('wait4', stopped);
       const status = this.#status[0]!;
+      if (this.#earlyChecksLeft > 0) setWatchdog(WATCHDOG_INTERVAL_US);
+      this.#earlyChecksLeft = 0;
       // A thread that calls `exec` takes over the id of its process.
       if (stopped === tid || stopEvent(status) === EVENT.exec) return status;
       this.earlyStatuses.set(stopped, status);
@@ -107,13 +109,21 @@ export class Stops {
     return () => {
       const { cpu, isAsleep } = readThreadActivity(tid);
       if (cpu - start > this.#stallLimitSeconds * SECOND) throw new StalledThreadError(true);
-      if (isAsleep && ++asleep * WATCHDOG_INTERVAL_US > this.#stallLimitSeconds * 1e6)
+      if (
+        isAsleep &&
+        this.#earlyChecksLeft === 0 &&
+        ++asleep * WATCHDOG_INTERVAL_US > this.#stallLimitSeconds * 1e6
+      )
         throw new StalledThreadError(false);
       if (cpu - start < busy) return isAsleep ? 'asleep' : 'running';
       busy *= 2;
       return 'long';
     };
   }
+}
+
+function setWatchdog(intervalUs: number): void {
+  throwIfError('setitimer', sys.setitimer(0, encodeLongs(0, intervalUs, 0, intervalUs), null));
 }
 
 function readThreadActivity(tid: number): { readonly cpu: number; readonly isAsleep: boolean } {

@@ -42,7 +42,7 @@ export class GoMonitors {
   /** Call before a thread is parked until `deadline`. Returns the deadline to use. */
   adjust(thread: Thread, deadline: number): number {
     const call = thread.position === 'before' ? thread.syscall : -1;
-    if (call === NANOSLEEP && thread.number === MONITOR_THREAD_NUMBER) this.#examineThread(thread);
+    if (isMonitorSleep(thread)) this.#examineThread(thread);
     const monitor = this.#monitors.get(thread.process);
     if (monitor === undefined) return deadline;
     if (monitor.thread !== thread) {
@@ -67,7 +67,12 @@ export class GoMonitors {
   }
 }
 
-function runsGo({ tid }: Thread): boolean {
+/** Returns whether the thread, if it belongs to a Go program, is the monitor and stands at its periodic sleep. */
+export function isMonitorSleep({ number, position, syscall }: Thread): boolean {
+  return number === MONITOR_THREAD_NUMBER && position === 'before' && syscall === NANOSLEEP;
+}
+
+export function runsGo({ tid }: Thread): boolean {
   return (
     ElfFile.read(`/proc/${tid}/exe`, ({ sections }) =>
       sections.some(({ name }) => name.endsWith('.gopclntab')),

@@ -121,6 +121,7 @@ export class World {
   holdThreads(options: HoldOptions, isForNodes: boolean): Holds {
     this.holds = new Holds(this, options, isForNodes);
     this.breakpoints.add(this.holds);
+    if (this.holds.loopPreemption !== undefined) this.breakpoints.add(this.holds.loopPreemption);
     return this.holds;
   }
 

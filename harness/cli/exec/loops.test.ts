@@ -1,0 +1,66 @@
+/** Commands whose threads loop without blocking. */
+import { dirname } from 'node:path';
+import { describe, expect, test } from 'vitest';
+import { buildFixtures, isInstalled } from '../../hosts/lockstep/holds/testing/compile.ts';
+import { lockstepAvailability } from '../../hosts/lockstep/support.ts';
+import { faultlineIn } from '../testing/in-process.ts';
+
+const canRun = (await lockstepAvailability()).available && isInstalled('cc');
+const BUILD_STRESS = 'cc -O2 -g -pthread -o stress stress.c';
+
+const execStress = (cwd: string, name: string, ...options: string[]) =>
+  faultlineIn(cwd, 'exec', '--limit', '300ms', '--json', ...options, '--', './stress', name);
+
+describe.runIf(canRun)('faultline exec with busy loops', { tags: ['deep'] }, () => {
+  test('exec preempts a loop without system calls, and a seed has the same hash alone as after other seeds', async () => {
+    const cwd = await buildFixtures(BUILD_STRESS);
+    const all = await execStress(cwd, 'correct', '--seeds', '6');
+    expect([all.exitCode, all.stderr]).toEqual([0, expect.stringContaining('was preempted')]);
+    const alone = await execStress(cwd, 'correct', '--seed', '6');
+    expect(all.stdout).toContain(/"6": "\w+"/.exec(alone.stdout)![0]);
+  });
+
+  test('exec finds a race inside a preempted loop, and the failing seed replays and can be traced', async () => {
+    const cwd = await buildFixtures(BUILD_STRESS);
+    const found = await execStress(cwd, 'lost-update', '--seeds', '100', '--fail-fast');
+    expect(found.stderr).toMatch(/an update was lost[^]*needs 1 hold:\n.* in work \(stress\.c:15\)/);
+    const folder = dirname(JSON.parse(found.stdout).failures[0].output);
+    expect((await faultlineIn(cwd, 'replay', folder)).stdout).toContain('identical');
+    expect((await faultlineIn(cwd, 'trace', folder)).stdout).toContain('an update was lost');
+  });
+
+  test('a test that fails only because its preempted loop is slow is unknown, not failed', async () => {
+    const { exitCode, stderr } = await execStress(await buildFixtures(BUILD_STRESS), 'throughput');
+    expect([exitCode, stderr]).toEqual([2, expect.stringContaining('because the loop is then slow')]);
+  });
+
+  test('a hang in which a thread polls the clock reaches the timeout of an hour in few steps', async () => {
+    const cwd = await buildFixtures(BUILD_STRESS);
+    const { stdout, stderr } = await execStress(
+      cwd,
+      'lost-stop',
+      '--seeds',
+      '100',
+      '--fail-fast',
+      '--no-shrink',
+    );
+    expect(stderr).toMatch(/still running after[^]*a busy loop was slowed down/);
+    expect(JSON.parse(stdout).failures[0].steps).toBeLessThan(20_000);
+  });
+
+  test('exec slows down a loop that polls the clock, unless that makes the seed fail', async () => {
+    const cwd = await buildFixtures('cc -O2 -pthread -o correct correct.c');
+    const polling = await faultlineIn(cwd, 'exec', '--', './correct', 'polling');
+    expect(polling.stdout).toMatch(/^\nPASSED seed 1 .*, \d{1,3} steps/);
+    const timed = await faultlineIn(cwd, 'exec', '--', './correct', 'long-loop');
+    expect(timed.stdout).toMatch(/without slowing busy loops:\n+PASSED/);
+  });
+
+  test("exec slows down a spinning loop that signals keep interrupting, and the run's hash is reproducible", async () => {
+    const cwd = await buildFixtures('cc -O2 -o spin preempted-spin.c');
+    const run = () => faultlineIn(cwd, 'exec', '--seed', '1', '--json', '--', './spin');
+    const [first, second] = [await run(), await run()];
+    expect(first.stderr).toMatch(/PASSED seed 1 .*, \d{1,3} steps/);
+    expect(second.stdout).toContain(/"1": "\w+"/.exec(first.stdout)![0]);
+  });
+});

@@ -1,0 +1,95 @@
+/**
+ * Runs the seeds of a command whose threads may loop without blocking. Such loops are slowed down to save CPU time. A
+ * slow loop can cause a timeout, so only a seed that passes may keep that result; a failing seed runs again.
+ */
+import { isDeepStrictEqual } from 'node:util';
+import type { TracerSummary } from '../hosts/lockstep/protocol.ts';
+import type { EndlessLoop, HoldOptions } from '../hosts/lockstep/holds/hold.ts';
+
+/** Runs the seed, or the one that is `seedOffset` after it. */
+export type RunSeed<Run> = (holds: HoldOptions | undefined, seedOffset?: number) => Promise<Run>;
+
+/** A failure after this many virtual ms may be a hang, which would take as long in CPU time at full speed. */
+const HANG_MS = 30_000;
+/** To confirm it, the seed runs at full speed for this many times as long as a passing seed. */
+const FULL_SPEED_FACTOR = 10;
+/** How many seeds are tried as a *control*: a run with slow loops and without holds that passes. */
+const CONTROL_SEEDS = 8;
+
+const PREEMPTION_REASON =
+  'a thread spins: its loop makes no system call, and the command fails even without holds when that loop is preempted, ' +
+  'perhaps only because the loop is then slow';
+
+export const hasPassed = ({ end }: TracerSummary): boolean => end.kind === 'exited' && end.code === 0;
+export const hasSpun = ({ end }: TracerSummary): boolean =>
+  end.kind === 'unsupported' && end.reason.includes(' spins: ');
+
+export class LoopRuns {
+  /** Finding a loop costs the whole spin limit, so all seeds share them. */
+  readonly #endlessLoops: EndlessLoop[];
+  readonly #minFullSpeedMs: number;
+
+  /** A hang counts only if it outlasts `minFullSpeedMs` at full speed. */
+  constructor(minFullSpeedMs: number, endlessLoops: readonly EndlessLoop[] = []) {
+    this.#minFullSpeedMs = minFullSpeedMs;
+    this.#endlessLoops = [...endlessLoops];
+  }
+
+  /** Returns the run that counts as the seed's result. */
+  async run<Run extends TracerSummary>(holds: HoldOptions, runSeed: RunSeed<Run>): Promise<Run> {
+    let run = await this.#runFindingLoops(runSeed, holds, 0);
+    if (hasPassed(run)) return run;
+    let control: Promise<Run | undefined> | undefined;
+    const findControl = (): Promise<Run | undefined> => (control ??= this.#findControl(runSeed));
+    if (isSlowedHang(run)) {
+      const passingMs = (await findControl())?.virtualMs;
+      if (passingMs !== undefined) {
+        const slowFrom = Math.max(this.#minFullSpeedMs, FULL_SPEED_FACTOR * passingMs);
+        const rerun = await this.#runFindingLoops(runSeed, holds, slowFrom);
+        if (hasPassed(rerun)) return rerun;
+        // The first run is much cheaper to shrink and to debug.
+        if (isSlowedHang(rerun)) return isDeepStrictEqual(rerun.end, run.end) ? run : rerun;
+        run = rerun;
+      }
+    }
+    if (run.holds?.hasSlowedLoops === true) run = await this.#runFindingLoops(runSeed, holds, undefined);
+    if (hasPassed(run) || run.end.kind === 'unsupported' || run.holds?.hasPreemptedLoops !== true) return run;
+    // A preempted loop is never at full speed. That is not the cause if the command passes with even slower loops.
+    return (await findControl()) ? run : { ...run, end: { kind: 'unsupported', reason: PREEMPTION_REASON } };
+  }
+
+  async #findControl<Run extends TracerSummary>(runSeed: RunSeed<Run>): Promise<Run | undefined> {
+    for (let offset = 0; offset < CONTROL_SEEDS; offset++) {
+      const run = await this.#runFindingLoops((holds) => runSeed(holds, offset), { list: [] }, 0);
+      if (hasPassed(run)) return run;
+      if (run.end.kind === 'unsupported') break;
+    }
+    return undefined;
+  }
+
+  /** Repeats a run for as long as it ends in a loop that it did not know. */
+  async #runFindingLoops<Run extends TracerSummary>(
+    runSeed: RunSeed<Run>,
+    holds: HoldOptions,
+    slowFrom: number | undefined,
+  ): Promise<Run> {
+    for (;;) {
+      const loops = { slowFrom, endless: [...this.#endlessLoops] };
+      const run = await runSeed({ ...holds, loops });
+      let loop = run.holds?.stalledLoop;
+      // A loop that stalls during a hold is not reported, because it may only wait for the held thread.
+      if (loop === undefined && hasSpun(run) && (run.holds?.count ?? 0) > 0)
+        loop = (await runSeed({ list: [], loops })).holds?.stalledLoop;
+      if (loop === undefined || includesLoop(loops.endless, loop)) return run;
+      if (!includesLoop(this.#endlessLoops, loop)) this.#endlessLoops.push(loop);
+    }
+  }
+}
+
+function isSlowedHang({ holds, end, virtualMs }: TracerSummary): boolean {
+  return holds?.hasSlowedLoops === true && end.kind !== 'unsupported' && virtualMs >= HANG_MS;
+}
+
+function includesLoop(loops: readonly EndlessLoop[], { binary, sites }: EndlessLoop): boolean {
+  return loops.some((loop) => loop.binary === binary && sites.some((site) => loop.sites.includes(site)));
+}
