@@ -18,6 +18,8 @@ export interface ProofSpan {
   readonly completed: number;
   /** The node that gave the impossible answer, if a single answer is to blame. */
   readonly answeredBy?: string | undefined;
+  /** The node whose status revealed the violation. A line can be read after the node has stopped. */
+  readonly reportedBy?: string;
   /** The nodes that answered the proof's operations. Empty if the history names none. */
   readonly nodes: readonly string[];
   /**
@@ -102,7 +104,8 @@ function hasStarted(fault: Fault): fault is StartedFault {
   return wasActive(fault) && fault.started !== undefined && !fault.idle && !failedAction;
 }
 
-function overlapsProof(fault: StartedFault, { from, completed, answeredBy }: ProofSpan): boolean {
+function overlapsProof(fault: StartedFault, span: ProofSpan): boolean {
+  const { from, completed, answeredBy = span.reportedBy } = span;
   const stopping = fault.stopping?.index ?? Infinity;
   if (fault.started.index > completed) return false;
   if (stopping < from && !PERMANENT_FAULTS.includes(fault.name)) return false;

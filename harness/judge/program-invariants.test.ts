@@ -299,6 +299,26 @@ describe('the consensus invariants', () => {
       expect.stringContaining('`system.replicaGroups`'),
     ]);
   });
+
+  test.each([
+    { stopped: 'n1', isListed: true },
+    { stopped: 'n2', isListed: false },
+  ])(
+    'an explanation lists a power loss only if it preceded the printing of the last cited line ($stopped)',
+    async ({ stopped, isListed }) => {
+      const explainer = new CheckExplainer(
+        await checkInvariants(lines, [
+          printedStep('n1', 'leader', 2),
+          ...twice(['n3', 'another line']),
+          printedStep('n2', 'leader', 2),
+        ]),
+      );
+      const fault = { process: 'nemesis-0', f: 'power-loss.start', value: { targets: [stopped] } };
+      explainer.push({ ...fault, type: 'invoke', index: 2, time: 500e6 });
+      explainer.push({ ...fault, type: 'ok', index: 3, time: 750e6 });
+      expect(explainer.finish().sentences.join().includes('had lost power')).toBe(isListed);
+    },
+  );
 });
 
 describe('a declared rule', () => {
@@ -356,6 +376,14 @@ describe('a declared rule', () => {
     );
     expect(anomalyKindsOf(await checkInvariants(withRule({ module: 'raft-kv' }, 'logs-match'), steps))).toBe(
       'logs-match',
+    );
+  });
+
+  test('the explanation of a custom invariant cites only fields that the node printed', async () => {
+    const steps = [2, 1].map((value) => printedStep('n1', 'leader', 1, 1, { x: value }));
+    const result = await checkInvariants(withRule({ module: './rules.mjs' }), steps);
+    expect(new CheckExplainer(result).finish().sentences).toContain(
+      'At 0.500 s, n1 printed role leader, term 1, commit 1, x 1 (op 2).',
     );
   });
 

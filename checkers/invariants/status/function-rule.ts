@@ -44,14 +44,19 @@ export class FunctionRule implements GroupRule {
       );
     }
     const steps = previous === undefined ? [observation] : [previous, observation];
-    return violationFrom(`on ${node}, ${what}`, ...steps.map((one) => citeObservation(one, fieldsOf(one))));
+    return violationFrom(
+      `on ${node}, ${what}`,
+      ...steps.map((one) => citeObservation(one, reportedFieldsOf(one))),
+    );
   }
 }
 
-function fieldsOf({ status: { facts, leader, ...translated } }: Observation): StatusFields {
-  return {
-    ...(facts !== undefined && isObject(facts) && facts),
-    ...(leader !== null && { leader }),
-    ...translated,
-  };
+function fieldsOf(observation: Observation): StatusFields {
+  const { leader } = observation.status;
+  return { ...reportedFieldsOf(observation), ...(leader !== null && { leader }) };
+}
+
+/** Leaves out the `leader` that the harness has derived, which evidence must not attribute to the node. */
+function reportedFieldsOf({ status: { facts, leader: _, ...translated } }: Observation): StatusFields {
+  return { ...(facts !== undefined && isObject(facts) && facts), ...translated };
 }

@@ -20,7 +20,8 @@ export function invariantsExplainer({ details }: CheckResult): ViolationExplaine
         .sort((a, b) => a.index - b.index);
       const observations = listAt(first?.evidence, 'observations') as readonly CitedObservation[];
       if (first === undefined || observations[0]?.fields === undefined) return undefined;
-      const [one, other = one] = [observations[0], observations[1]];
+      const inOrder = observations.toSorted((a, b) => a.index - b.index);
+      const [one, other] = [inOrder[0]!, inOrder.at(-1)!];
       const isRestarted = one.node === other.node && one.incarnation !== other.incarnation;
       return {
         pattern: 'broken invariant',
@@ -32,7 +33,7 @@ export function invariantsExplainer({ details }: CheckResult): ViolationExplaine
           ...(Object.hasOwn(CONSENSUS_RULES, first.name) ? [REPLICA_GROUPS_HINT] : []),
         ],
         cited: [],
-        span: { from: one.index, completed: other.index, nodes: first.nodes },
+        span: { from: one.index, completed: other.index, reportedBy: other.node, nodes: first.nodes },
       };
     },
   };

@@ -1,4 +1,5 @@
 /** The interface between a checker's explanation and the pass over the history. */
+import type { ProofSpan } from '../../../checkers/run/fault-sentences.ts';
 import type { ObjectsDetails } from '../../../checkers/objects/objects.ts';
 import type { CheckResult } from '../../../checkers/types.ts';
 import type { Json } from '../../../history/op.ts';
@@ -11,7 +12,7 @@ export interface CheckExplanation extends ViolationText {
   readonly cited: readonly ObservedOperation[];
   readonly isLoss?: boolean;
   /** Replaces the op indexes and nodes of `cited`, for an account that cites no client operations. */
-  readonly span?: { readonly from: number; readonly completed: number; readonly nodes: readonly string[] };
+  readonly span?: ProofSpan;
 }
 
 export interface ViolationExplainer {
