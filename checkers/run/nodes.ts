@@ -8,6 +8,7 @@
  *   corrupted. The fault lists such nodes in `mayHalt`.
  * - After any other exit the run had fewer nodes than planned, so it is `unknown`.
  */
+import { memberOf } from '../../history/json.ts';
 import { isClientOp, type Op } from '../../history/op.ts';
 import { firstOfEachKind, type Anomaly } from '../anomalies.ts';
 import type { Checker, CheckResult } from '../types.ts';
@@ -73,7 +74,9 @@ export class Nodes implements Checker {
       return this.#restarts.push(op, undefined);
     }
     this.#restarts.push(op, this.#faults.push(op));
-    this.#isFaultlineRun ||= isFaultlineFault(op);
+    // A run that ends before its first fault has no other op of the harness than the final `heal`.
+    this.#isFaultlineRun ||=
+      isFaultlineFault(op) || (op.f === 'heal' && memberOf(op.value, 'settled') === true);
     this.#isAttached ||= op.process === 'host' && op.f === 'attached';
     if (op.process !== 'host' || (op.f !== 'node.halted' && op.f !== 'node.exited')) return;
     const { faults } = this.#faults;

@@ -57,6 +57,20 @@ function setUpExploration(
   return { plans, options };
 }
 
+test.each([
+  { firstCrash: 100, seeds: 5 },
+  { firstCrash: 101, seeds: 50 },
+])(
+  'with keepGoing, explore runs $seeds of 50 seeds from 100 if all from $firstCrash on end in the same error',
+  async ({ firstCrash, seeds }) => {
+    const { options } = setUpExploration(
+      ({ seed }) => (seed < firstCrash ? judgedSeed() : { kind: 'crashed', error: 'no client library' }),
+      { keepGoing: true, jobs: 1 },
+    );
+    expect((await explore(searchSpace, options)).tally.seeds).toBe(seeds);
+  },
+);
+
 test('explore runs every seed once, each with its own variation of the plan', async () => {
   const { plans, options } = setUpExploration(() => judgedSeed());
   const { tally, failures } = await explore(searchSpace, options);

@@ -30,6 +30,8 @@ import { triage, type FinishedSeed, type Triage } from './triage.ts';
 const SEED_RANGE = 2 ** 32;
 /** The exploration stops after this many failures, since more add no information. */
 const MAX_FAILURES = 10_000;
+/** It also stops if this many first seeds all end in the same error, such as a missing client library. */
+const MAX_INITIAL_CRASHES = 5;
 
 /** Maximum number of seeds listed per reason for an `unknown` verdict. */
 const MAX_UNKNOWN = 10;
@@ -188,7 +190,8 @@ export async function explore(space: Space, options: ExploreOptions): Promise<Ex
       return end(place);
     }
     record(candidate, outcome, triaged);
-    if (failures.count >= MAX_FAILURES) end(place);
+    const onlyCrashes = tally.crashed === tally.seeds && tally.seeds >= MAX_INITIAL_CRASHES;
+    if (failures.count >= MAX_FAILURES || (onlyCrashes && failures.groups.length === 1)) end(place);
     options.onSeed?.(results());
   }
 

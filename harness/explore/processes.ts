@@ -21,13 +21,16 @@ export interface ProcessesOptions {
   readonly limit: number;
   /** The real-time host to use if the plan's host cannot run a seed. */
   readonly fallback?: Plan['host'] | undefined;
+  /** Aborted when the user ends the campaign. A seed that is then cut short still counts if it has a finding. */
+  readonly interruption?: AbortSignal;
   /** Where run folders go. */
   readonly out: string;
   /** Returns the commands that reproduce the run in `folder`. */
   readonly reproduce: (folder: string) => readonly string[];
 }
 
-export function seedProcesses({ jobs, limit, fallback, out, reproduce }: ProcessesOptions): Threads {
+export function seedProcesses(options: ProcessesOptions): Threads {
+  const { jobs, limit, fallback, interruption, out, reproduce } = options;
   const whenFree = pLimit(jobs);
   const running = new Map<AbortController, Promise<SeedOutcome>>();
   const closeTracers = keepTracers();
@@ -60,8 +63,9 @@ export function seedProcesses({ jobs, limit, fallback, out, reproduce }: Process
     signal.removeEventListener('abort', abort);
     if (!stop.signal.aborted) return outcome;
     const isCancelled = signal.aborted || isClosed;
-    // A seed that exceeded its time limit may have shown a finding before.
-    if (!isCancelled && outcome.kind === 'judged' && outcome.findings.length > 0) return outcome;
+    // A seed that timed out or was interrupted may have shown a finding before.
+    const keepsFindings = !isCancelled || interruption?.aborted === true;
+    if (keepsFindings && outcome.kind === 'judged' && outcome.findings.length > 0) return outcome;
     removeFolder(folderOf(outcome));
     return isCancelled ? { kind: 'aborted' } : { kind: 'hung', limit };
   }

@@ -1,6 +1,6 @@
 /** Crashes and stalls of a real program, from the run to the gate. */
 import { execaNode } from 'execa';
-import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
+import { mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
@@ -42,6 +42,30 @@ describe.skipIf(!available)('a program', { tags: ['deep'] }, () => {
       expect([exitCode, findings!.map(({ signature }) => signature)]).toEqual([exit, signatures]);
     },
   );
+
+  test('an interrupted exploration reports the finding of its unfinished seed, and keeps the run folder', async () => {
+    const running = faultline(
+      'explore',
+      ...argsWithFailures('thread'),
+      '--set',
+      'time=1h',
+      '--jobs',
+      '1',
+      '--json',
+    );
+    const hasLoggedCrash = (): boolean =>
+      readdirSync(folder, { recursive: true, encoding: 'utf8' })
+        .filter((path) => path.endsWith('output.log'))
+        .some((path) => readFileSync(join(folder, path), 'utf8').includes('KeyError'));
+    await expect
+      .poll(hasLoggedCrash, { timeout: 50_000 })
+      .toBe(true)
+      .finally(() => running.kill('SIGINT'));
+    const { stdout, exitCode } = await running;
+    expect([exitCode, hasLoggedCrash()]).toEqual([130, true]);
+    expect(JSON.parse(stdout)).toMatchObject({ interrupted: true, tally: { seeds: 1, invalid: 1 } });
+    expect(stdout).toContain('uncaught KeyError');
+  });
 
   test('a node that exits while restarting during another fault is restarted again after the faults are healed', async () => {
     const { stdout, exitCode } = await faultline(

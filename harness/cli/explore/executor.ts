@@ -55,11 +55,13 @@ export function localExecutor(
   { trial, limit, fallback }: Campaign,
   { jobs, out }: { readonly jobs: number; readonly out: string },
   shrink: ShrinkRun | undefined,
+  interruption: AbortSignal,
 ): Executor {
   const threads = seedRunner(trial, {
     jobs,
     limit,
     fallback,
+    interruption,
     out,
     reproduce: (folder) => [replayCommandFor(folder)],
   });

@@ -28,7 +28,10 @@ export function exploreProgress(
   return {
     update: (explored, more) =>
       status.show((elapsed) => {
-        const known = explored === undefined ? '0 seeds' : progressText(explored, earlier + elapsed);
+        const known =
+          explored === undefined
+            ? `0 seeds · waiting for the first result (${Math.round(elapsed / 1000)} s)`
+            : progressText(explored, earlier + elapsed);
         return more === undefined ? known : `${known} · ${more}`;
       }),
     clear: status.clear,

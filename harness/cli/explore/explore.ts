@@ -74,7 +74,7 @@ export async function exploreFile(
   try {
     executor =
       queue === undefined
-        ? localExecutor(campaign, options, shrinkRun)
+        ? localExecutor(campaign, options, shrinkRun, interrupt.signal)
         : await (
             await import('./queue-executor.ts')
           ).queueExecutor(campaign, {
