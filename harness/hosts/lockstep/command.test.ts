@@ -119,6 +119,22 @@ describe.runIf(available)('a command in lockstep', () => {
     },
   );
 
+  test.for(['pipe A, B', 'socketpair A, B, 1, 1, 0'])(
+    'the hash of a run covers only the accepted bytes of a large non-blocking write after `%s`',
+    { tags: ['deep'] },
+    async (open) => {
+      const write = async (first: string, last: string) => {
+        const script = `${open}; fcntl B, 4, 2048; exit !syswrite B, "${first}" . "x" x 9e6 . "${last}"`;
+        const { end, hash } = await run(['perl', '-e', script]);
+        expect(end).toEqual({ kind: 'exited', code: 0 });
+        return hash;
+      };
+      const hash = await write('a', 'a');
+      expect(await write('a', 'b')).toBe(hash);
+      expect(await write('b', 'a')).not.toBe(hash);
+    },
+  );
+
   test.for([
     ['pipe A, B; <A>', { kind: 'deadlock', reason: 'the command (perl, thread 100) in read' }],
     ['sleep 1 while 1', { kind: 'timeout' }],

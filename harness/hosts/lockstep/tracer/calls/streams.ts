@@ -15,7 +15,7 @@ import { SENDMSG, transferPart, type MessageHeader } from './messages.ts';
 /** A pipe that is writable takes this many bytes without blocking, and a local stream socket half as many. */
 const PIPE_BUF = 4096;
 
-function isBlocking(descriptor: Descriptor, flags: number): boolean {
+export function isBlocking(descriptor: Descriptor, flags: number): boolean {
   return (flags & MSG_DONTWAIT) === 0 && descriptor.isBlocking;
 }
 

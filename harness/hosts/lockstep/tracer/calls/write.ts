@@ -3,7 +3,7 @@ import { constants, fstatSync } from 'node:fs';
 import { CLIENTS } from '../../../../../nemesis/host.ts';
 import { CONTROL_FD } from '../../protocol.ts';
 import { errno, sys } from '../kernel/libc.ts';
-import { encodeInts, type Vectors } from '../kernel/memory.ts';
+import { encodeInts, totalLength, type Vectors } from '../kernel/memory.ts';
 import type { Descriptor } from '../world/descriptors.ts';
 import { peerAddressOf, socketTypeOf } from '../world/sockets.ts';
 import { PASS_THROUGH, type Outcome, type Task, type Thread } from '../world/thread.ts';
@@ -22,11 +22,13 @@ import {
   singleBuffer,
   type MessageHeader,
 } from './messages.ts';
-import { sendInThread, writeDevice, writeExternal, writeStream } from './streams.ts';
+import { isBlocking, sendInThread, writeDevice, writeExternal, writeStream } from './streams.ts';
 
 const RWF = { dataSync: 2, sync: 4, noWait: 8, append: 16 } as const;
 const [MSG_OOB, MSG_DONTWAIT] = [1, 0x40];
 const MAX_ADDRESS_LENGTH = 128;
+/** More than a pipe or a local socket takes at once by default. */
+const LARGE_WRITE_BYTES = 256 * 1024;
 
 interface Message extends MessageHeader {
   /** The flags of `send`. */
@@ -111,8 +113,10 @@ function write(thread: Thread, world: World, message: Message): Outcome | Task {
   const isExternal = world.externalInodes.has(descriptor.inode);
   if (!isExternal && (kind === 'other' || kind === 'random' || kind === 'folder'))
     return writeDevice(thread, world, descriptor);
-  const bytes = bytesOf(thread, message.vectors);
   const isInternet = kind === 'socket' && socketTypeOf(descriptor).isInternet;
+  if (!isInternet && !isExternal && !thread.isDriver && isLikelyPartial(descriptor, message))
+    return writePartially(thread, world, message.vectors);
+  const bytes = bytesOf(thread, message.vectors);
   // Other datagrams include netlink requests, which contain ids that the machine has chosen.
   const isHashed = kind !== 'socket' || socketTypeOf(descriptor).isStream;
   if (isInternet || (isHashed && !thread.isDriver)) world.log.hashWrittenBytes(bytes);
@@ -121,6 +125,23 @@ function write(thread: Thread, world: World, message: Message): Outcome | Task {
   if (isExternal) return writeExternal(descriptor, bytes);
   if (kind === 'socket') return writeSocket(thread, world, descriptor, bytes, message);
   return bytes.length === 0 ? PASS_THROUGH : writeStream(thread, world, descriptor, bytes, message.flags);
+}
+
+function isLikelyPartial(target: Descriptor, { vectors, flags = 0 }: Message): boolean {
+  if (totalLength(vectors) <= LARGE_WRITE_BYTES || isBlocking(target, flags)) return false;
+  return target.kind === 'pipe' || (target.kind === 'socket' && socketTypeOf(target).isStream);
+}
+
+/** Reads only the bytes that the kernel has taken. The program offers the rest again, so reading all would be quadratic. */
+function writePartially(thread: Thread, { log }: World, vectors: Vectors): number {
+  const written = thread.execute();
+  let remaining = written;
+  for (const [address, length] of vectors) {
+    if (remaining <= 0) break;
+    log.hashWrittenBytes(thread.memory.loadReadablePrefix(address, Math.min(length, remaining)));
+    remaining -= length;
+  }
+  return written;
 }
 
 function writeRegular(
