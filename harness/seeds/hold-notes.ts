@@ -9,6 +9,7 @@ import { DROP_REASONS, type HoldDropReason } from './sound-run.ts';
 export class HoldNotes {
   readonly #droppedCounts = new Map<HoldDropReason, number>();
   readonly #compilers = new Set<string>();
+  readonly #failedSeeds = new Set<string>();
   readonly #hasHoldList: boolean;
   #unmatchedNames: readonly string[] | undefined;
   #hasHeld = false;
@@ -19,7 +20,10 @@ export class HoldNotes {
     this.#hasHoldList = (options?.list?.length ?? 0) > 0;
   }
 
-  add(run: TracerSummary, dropped: HoldDropReason | undefined): void {
+  /** `key` names the test and the seed, which count once although shrinking runs them again. */
+  add(key: string, run: TracerSummary, dropped: HoldDropReason | undefined): void {
+    if (this.#failedSeeds.has(key)) return;
+    if (!hasPassed(run)) this.#failedSeeds.add(key);
     const summary = run.holds;
     if (summary?.hasPreemptedLoops === true) this.#preemptedSeeds++;
     if (summary?.hasSlowedLoops === true && !hasPassed(run)) this.#slowedFailures++;

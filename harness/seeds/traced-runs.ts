@@ -142,7 +142,7 @@ export function tracedRuns(
           shown ??= started;
           return started;
         });
-        notes.add(run, dropped);
+        notes.add([seed, ...argv].join('\0'), run, dropped);
         if (run.folder !== (await shown)?.folder && onOutput !== undefined) {
           onOutput(`\nThe same seed ${describeRerun(run, dropped)}:`);
           followOutput(run.outputFile, onOutput)();

@@ -24,7 +24,9 @@ describe.runIf(canRun)('faultline exec with busy loops', { tags: ['deep'] }, () 
     const cwd = await buildFixtures(BUILD_STRESS);
     const found = await execStress(cwd, 'lost-update', '--seeds', '100', '--fail-fast');
     expect(found.stderr).toMatch(/an update was lost[^]*needs 1 hold:\n.* in work \(stress\.c:15\)/);
-    const folder = dirname(JSON.parse(found.stdout).failures[0].output);
+    const [{ seed, output }] = JSON.parse(found.stdout).failures;
+    expect(found.stderr).toContain(`In ${seed} seed`);
+    const folder = dirname(output);
     expect((await faultlineIn(cwd, 'replay', folder)).stdout).toContain('identical');
     expect((await faultlineIn(cwd, 'trace', folder)).stdout).toContain('an update was lost');
   });
