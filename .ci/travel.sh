@@ -46,7 +46,7 @@ if grep -rqF $secret "$ci/results"; then echo 'a run folder holds the value of a
 
 mv "$ci" "$laptop"
 rm -r "$scratch/ci"
-cp -a --parents package.json plans dist/bundled dist/harness/{built.js,precompiled.js,thread.cjs,cli/main.js} "$installed"
+cp -a --parents package.json plans dist/bundled dist/harness/{built.js,thread.cjs,cli/main.js} "$installed"
 for name in koffi @koromix piscina zod; do [ ! -e node_modules/$name ] || cp -a node_modules/$name "$installed/node_modules"; done
 chown -R 65534:65534 "$scratch/home"
 on_laptop 0 'identical, byte for byte' replay "$run"

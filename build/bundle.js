@@ -7,7 +7,7 @@ import { join } from 'node:path';
 import { bundlePage } from './page.js';
 import { BUNDLED, ROOT } from './paths.js';
 
-const SCRIPT = join(BUNDLED, 'check.script.js');
+const MANIFEST = join(BUNDLED, 'precompiled.json');
 const INPUTS = [
   'dist/.tsbuildinfo',
   'checkers/porcupine/dist/.tsbuildinfo',
@@ -18,32 +18,19 @@ const modified = (file) => statSync(file, { throwIfNoEntry: false })?.mtimeMs ??
 
 async function bundle() {
   const { build } = await import('rolldown');
-  const { bundleCheckScript } = await import('./check-script.js');
+  const { CHECK_MODULES, precompiledManifest } = await import('./precompiled.js');
   const { mergedChunks } = await import('./chunks.js');
   const { entryPoints } = await import('./entries.js');
-  const { isLibrary, minifyModules } = await import('./minify.js');
-  const { INPUT_OPTIONS, OUTPUT_OPTIONS, importMeta, licenses, productionReact } =
+  const { minifyLibraries } = await import('./minify.js');
+  const { INPUT_OPTIONS, OUTPUT_OPTIONS, importMeta, lazyChildProcess, licenses, productionReact } =
     await import('./plugins.js');
 
-  const { script, imports } = await bundleCheckScript();
-  const scriptImports = {
-    name: 'script-imports',
-    resolveId: { filter: { id: /^check\.imports$/ }, handler: (id) => id },
-    load: { filter: { id: /^check\.imports$/ }, handler: () => imports },
-  };
-  const { plugin, codeSplitting } = mergedChunks();
-  await build({
+  const { plugin, codeSplitting } = mergedChunks(CHECK_MODULES);
+  const { output } = await build({
     ...INPUT_OPTIONS,
-    input: { ...entryPoints(), 'check.imports': 'check.imports' },
+    input: entryPoints(),
     preserveEntrySignatures: 'allow-extension',
-    plugins: [
-      scriptImports,
-      productionReact,
-      importMeta('import.meta.url'),
-      plugin,
-      licenses,
-      minifyModules(isLibrary),
-    ],
+    plugins: [lazyChildProcess, productionReact, importMeta, plugin, licenses, minifyLibraries],
     output: {
       ...OUTPUT_OPTIONS,
       dir: BUNDLED,
@@ -54,8 +41,8 @@ async function bundle() {
     },
   });
   // Written last, because its time stands for the whole build.
-  writeFileSync(SCRIPT, script);
+  writeFileSync(MANIFEST, JSON.stringify(precompiledManifest(output)));
 }
 
 await bundlePage();
-if (INPUTS.some((file) => modified(join(ROOT, file)) > modified(SCRIPT))) await bundle();
+if (INPUTS.some((file) => modified(join(ROOT, file)) > modified(MANIFEST))) await bundle();

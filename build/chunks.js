@@ -9,14 +9,17 @@ import { basename, extname } from 'node:path';
 /** Chunks with less source code than this, in characters, are merged if possible. */
 const SMALL = 16_000;
 
-/** Returns a plugin that computes the chunks, and the option `codeSplitting` that applies them. */
-export function mergedChunks() {
+/**
+ * Returns a plugin that computes the chunks, and the option `codeSplitting` that applies them. The modules `leanRoots`
+ * must load quickly, so their chunks take in no module that none of them imports.
+ */
+export function mergedChunks(leanRoots) {
   let names;
   return {
     plugin: {
       name: 'merged-chunks',
       buildEnd(error) {
-        if (error === undefined) names = chunkNames(moduleGraph(this));
+        if (error === undefined) names = chunkNames(moduleGraph(this), leanRoots);
       },
       generateBundle: (_, bundle) => removeFacades(bundle),
     },
@@ -41,11 +44,16 @@ function moduleGraph(context) {
     for (const id of module.imports) mark(modules.get(id), bit);
   };
   const entries = [...modules.values()].filter(({ isEntry, isDynamic }) => isEntry || isDynamic);
-  for (const [index, entry] of entries.entries()) mark(entry, 1n << BigInt(index));
+  for (const [index, entry] of entries.entries()) {
+    entry.bit = 1n << BigInt(index);
+    mark(entry, entry.bit);
+  }
   return modules;
 }
 
-function chunkNames(modules) {
+function chunkNames(modules, leanRoots) {
+  const lean = leanRoots.reduce((set, id) => set | (modules.get(id)?.bit ?? 0n), 0n);
+  const isLean = (set) => (set & lean) !== 0n;
   const chunks = new Map();
   for (const module of modules.values()) {
     // External modules have no code.
@@ -67,7 +75,12 @@ function chunkNames(modules) {
       .filter((imported) => !members.includes(imported))
       .reduce((common, { loadedBy }) => common & loadedBy, -1n);
     const target = sets.findLast(
-      (other) => other !== set && chunks.has(other) && (other & set) === set && (other & limit) === other,
+      (other) =>
+        other !== set &&
+        chunks.has(other) &&
+        (other & set) === set &&
+        (other & limit) === other &&
+        isLean(other) === isLean(set),
     );
     if (target === undefined) continue;
     for (const module of members) module.loadedBy = target;

@@ -1,5 +1,5 @@
 /**
- * Minifies some modules of a bundle, to keep the package small. Each module keeps the comment that names it and its
+ * Minifies the libraries in the bundle, to keep the package small. Each module keeps the comment that names it and its
  * top-level names, so that a stack trace still identifies the module and the function.
  */
 import { minifySync } from 'rolldown/utils';
@@ -8,25 +8,20 @@ import { minifySync } from 'rolldown/utils';
 const BOUNDARY = /^(?=\/\/ (?:node_modules|dist|checkers)\/\S+$|export \{)/m;
 const OPTIONS = { compress: false, mangle: { toplevel: false, keepNames: true } };
 
-export const isLibrary = (path) => path.startsWith('node_modules/');
-
-/** Returns a plugin that minifies the modules whose path, relative to the repository, satisfies `isSelected`. */
-export function minifyModules(isSelected) {
-  return {
-    name: 'minify-modules',
-    generateBundle(_, bundle) {
-      for (const chunk of Object.values(bundle))
-        if (chunk.type === 'chunk')
-          chunk.code = chunk.code
-            .split(BOUNDARY)
-            .map((part) => {
-              const path = /^\/\/ (\S+)\n/.exec(part)?.[1];
-              return path !== undefined && isSelected(path) ? `// ${path}\n${minified(path, part)}\n` : part;
-            })
-            .join('');
-    },
-  };
-}
+export const minifyLibraries = {
+  name: 'minify-libraries',
+  generateBundle(_, bundle) {
+    for (const chunk of Object.values(bundle))
+      if (chunk.type === 'chunk')
+        chunk.code = chunk.code
+          .split(BOUNDARY)
+          .map((part) => {
+            const path = /^\/\/ (\S+)\n/.exec(part)?.[1];
+            return path?.startsWith('node_modules/') ? `// ${path}\n${minified(path, part)}\n` : part;
+          })
+          .join('');
+  },
+};
 
 function minified(path, source) {
   const { code, errors } = minifySync('module.js', source, OPTIONS);

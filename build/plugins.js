@@ -1,4 +1,4 @@
-/** The bundler's options and plugins that the ES modules and the script of `faultline check` share. */
+/** The bundler's options and plugins. */
 import { readFileSync, readdirSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { BUNDLED, ROOT, relativePath } from './paths.js';
@@ -22,24 +22,35 @@ export const INPUT_OPTIONS = {
 /** Comments are a third of the code. The markers that name each module stay, for `harness/cli/place.ts`. */
 export const OUTPUT_OPTIONS = { comments: { legal: true, annotation: false, jsdoc: false } };
 
+const urlCode = (file) => `new URL(${JSON.stringify(relativePath(BUNDLED, file))}, import.meta.url).href`;
+const pathCode = (file) => `process.getBuiltinModule('node:url').fileURLToPath(${urlCode(file)})`;
+
 /**
  * Keeps `import.meta` pointing at each module's compiled file, from which the module locates data files and entry
- * points. The package does not contain that file. `base` is code for the URL of the bundle.
+ * points. The package does not contain that file.
  */
-export function importMeta(base) {
-  const url = (file) => `new URL(${JSON.stringify(relativePath(BUNDLED, file))}, ${base}).href`;
-  const path = (file) => `process.getBuiltinModule('node:url').fileURLToPath(${url(file)})`;
-  return {
-    name: 'import-meta',
-    transform: {
-      filter: { code: 'import.meta' },
-      handler: (code, id) =>
-        code.replaceAll(/import\.meta\.(url|filename|dirname)\b/g, (_, member) =>
-          member === 'url' ? url(id) : path(member === 'filename' ? id : dirname(id)),
-        ),
-    },
-  };
-}
+export const importMeta = {
+  name: 'import-meta',
+  transform: {
+    filter: { code: 'import.meta' },
+    handler: (code, id) =>
+      code.replaceAll(/import\.meta\.(url|filename|dirname)\b/g, (_, member) =>
+        member === 'url' ? urlCode(id) : pathCode(member === 'filename' ? id : dirname(id)),
+      ),
+  },
+};
+
+/** Commander loads `node:child_process`, which takes several milliseconds, for a feature that no command uses. */
+export const lazyChildProcess = {
+  name: 'lazy-child-process',
+  transform: {
+    filter: { id: /node_modules[\\/]commander[\\/]lib[\\/]command\.js$/ },
+    handler: (code) =>
+      code
+        .replace("const childProcess = require('node:child_process');", '')
+        .replaceAll(/\bchildProcess\./g, "require('node:child_process')."),
+  },
+};
 
 /** Omits the development builds of React, and Ink's connection to the React developer tools. */
 export const productionReact = {

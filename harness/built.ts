@@ -33,7 +33,7 @@ export function codeFolder(): string {
 }
 
 /** Returns the file if it exists and is no older than any `.tsbuildinfo`. Published packages lack those files. */
-export function bundledFile(name: string): URL | undefined {
+function bundledFile(name: string): URL | undefined {
   const file = new URL(`bundled/${name}`, distFolder);
   const made = modificationTime(file);
   if (made === undefined) return undefined;

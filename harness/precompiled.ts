@@ -1,84 +1,129 @@
 /**
- * Runs a script of the bundle from a V8 code cache, which takes a fraction of the time of loading modules. The cache
- * fits one version of V8 and one installation path, so it is created on first use, in the user's cache folder.
+ * Runs chunks of the bundle from a V8 code cache, which takes a fraction of the time of importing them. The cache fits
+ * one version of V8 and one installation path, so it is created on first use, in the user's cache folder.
  */
-import { bundledFile } from './built.ts';
+import type { Script } from 'node:vm';
+import { chunkAsScript, type ChunkExports, type ChunkFunction } from './chunk-script.ts';
 
 const fs = process.getBuiltinModule('node:fs');
-const { dirname, join } = process.getBuiltinModule('node:path');
+const v8 = process.getBuiltinModule('node:v8');
+const vm = process.getBuiltinModule('node:vm');
+const { basename, dirname, join, sep } = process.getBuiltinModule('node:path');
 
-/** The body of a script in `dist/bundled/` is one function of this type; see `build/check-script.js`. */
-type ScriptBody = (
-  exports: object,
-  require: (builtin: string) => unknown,
-  scriptUrl: string,
-  importModule: (path: string) => Promise<unknown>,
-) => void;
-
-interface ScriptImports {
-  readonly modules: { readonly [path: string]: () => Promise<unknown> };
+/** The file `precompiled.json`, which `build/precompiled.js` writes. */
+interface Manifest {
+  /** Identifies the code of the chunks. */
+  readonly digest: string;
+  /** The chunks that run as scripts. Node.js imports all others. */
+  readonly chunks: readonly string[];
 }
 
-export interface PrecompiledScript<Exports> {
-  readonly exports: Exports;
-  /** Stores the bytecode of all functions that have run so far, unless the script was loaded from a cache. */
-  storeCache(): void;
-}
+/** The scripts by the file name of their chunk. */
+type Cache = Map<string, { readonly source: string; readonly cachedData?: Buffer }>;
 
 /** The number of caches that are kept, for as many installations and versions of Node.js. */
 const MAX_CACHES = 16;
 
-/** Returns undefined if the script is missing or out of date. */
-export function loadPrecompiled<Exports>(name: string): PrecompiledScript<Exports> | undefined {
-  const url = bundledFile(`${name}.script.js`);
-  if (url === undefined) return undefined;
-  const filename = process.getBuiltinModule('node:url').fileURLToPath(url);
-  const source = fs.readFileSync(filename, 'latin1');
-  // V8 compares only the length of the source. The script's first line holds a digest of the rest.
-  const header = Buffer.from(`${source.slice(0, source.indexOf('\n'))} ${filename}\n`);
-  const cache = cacheFile(filename);
-  const cachedData = cache === undefined ? undefined : readCache(cache, header);
-  const script = new (process.getBuiltinModule('node:vm').Script)(source, { filename, cachedData });
-  const importModule = async (path: string): Promise<unknown> =>
-    ((await import(new URL(`${name}.imports.js`, url).href)) as ScriptImports).modules[path]!();
-  const exports = {};
-  (script.runInThisContext() as ScriptBody)(exports, lazyBuiltin, url.href, importModule);
-  return {
-    exports: exports as Exports,
-    storeCache() {
-      if (cache !== undefined && script.cachedDataRejected !== false)
-        writeCache(cache, Buffer.concat([header, script.createCachedData()]));
-    },
-  };
+/**
+ * Runs an entry point and returns its exports. Imports it as usual if it is not part of the bundle. If there was no
+ * usable cache and `shouldStore` accepts the process's exit code, stores the bytecode of all functions that have run.
+ */
+export async function runPrecompiled(
+  entry: URL,
+  shouldStore?: (exitCode: number) => boolean,
+): Promise<unknown> {
+  const entryFile = process.getBuiltinModule('node:url').fileURLToPath(entry);
+  const folder = dirname(entryFile);
+  const manifestFile = join(folder, 'precompiled.json');
+  if (!fs.existsSync(manifestFile)) return import(entry.href);
+  const { digest, chunks } = JSON.parse(fs.readFileSync(manifestFile, 'utf8')) as Manifest;
+  const header = Buffer.from(`${digest} ${folder}\n`);
+  const file = cacheFile(folder);
+  const cache = file === undefined ? undefined : readCache(file, header);
+  const folderUrl = new URL('.', entry).href;
+  const loaded = new Map<string, { source: string; script: Script; exports: ChunkExports }>();
+
+  function load(name: string): ChunkExports {
+    if (loaded.has(name)) return loaded.get(name)!.exports;
+    const filename = folder + sep + name;
+    const { source, cachedData } = cache?.get(name) ?? { source: chunkAsScript(readChunk(filename)) };
+    const script = new vm.Script(source, { filename, cachedData });
+    const run = script.runInThisContext() as ChunkFunction;
+    const exports = run({ url: folderUrl + name, require: importNow, import: importLazily }) ?? {};
+    loaded.set(name, { source, script, exports });
+    return exports;
+  }
+
+  function importNow(specifier: string): ChunkExports {
+    return specifier.startsWith('./')
+      ? load(specifier.slice(2))
+      : (process.getBuiltinModule(specifier) as ChunkExports);
+  }
+
+  async function importLazily(specifier: string): Promise<unknown> {
+    if (!specifier.startsWith('./')) return import(specifier);
+    // As with `import()`, the importing chunk finishes first.
+    await Promise.resolve();
+    const name = specifier.slice(2);
+    return chunks.includes(name) ? load(name) : import(folderUrl + name);
+  }
+
+  if (file !== undefined && shouldStore !== undefined)
+    process.on('exit', (exitCode) => {
+      const wasCached = [...loaded.values()].every(({ script }) => script.cachedDataRejected === false);
+      if (wasCached || !shouldStore(exitCode)) return;
+      writeCache(
+        file,
+        header,
+        () =>
+          new Map(
+            [...loaded].map(([name, { source, script }]) => [
+              name,
+              { source, cachedData: script.createCachedData() },
+            ]),
+          ),
+      );
+    });
+  return importLazily(`./${basename(entryFile)}`);
 }
 
-function cacheFile(script: string): string | undefined {
+/** Reports a missing file with the code that `import` uses, for which the CLI advises to reinstall. */
+function readChunk(file: string): string {
+  if (fs.existsSync(file)) return fs.readFileSync(file, 'utf8');
+  throw Object.assign(new Error(`Cannot find module '${file}'`), { code: 'ERR_MODULE_NOT_FOUND' });
+}
+
+function cacheFile(bundleFolder: string): string | undefined {
   const { XDG_CACHE_HOME, LOCALAPPDATA, HOME } = process.env;
   const base = XDG_CACHE_HOME || LOCALAPPDATA || (HOME && join(HOME, '.cache'));
   if (!base) return undefined;
   // `node:crypto` is slow to load. The header tells paths with the same hash apart.
-  const hash = [...script].reduce((sum, char) => (Math.imul(sum, 31) + char.charCodeAt(0)) >>> 0, 0);
+  const hash = [...bundleFolder].reduce((sum, char) => (Math.imul(sum, 31) + char.charCodeAt(0)) >>> 0, 0);
   return join(base, 'faultline', 'code', `${hash.toString(16)}-${process.arch}-${process.versions.v8}`);
 }
 
-function readCache(file: string, header: Buffer): Buffer | undefined {
+function readCache(file: string, header: Buffer): Cache | undefined {
   try {
     // Bytecode runs unchecked, so another user's is not loaded.
     const { uid } = fs.statSync(file);
     if (uid !== (process.getuid?.() ?? uid)) return undefined;
     const bytes = fs.readFileSync(file);
-    return header.equals(bytes.subarray(0, header.length)) ? bytes.subarray(header.length) : undefined;
+    return header.equals(bytes.subarray(0, header.length))
+      ? (v8.deserialize(bytes.subarray(header.length)) as Cache)
+      : undefined;
   } catch {
     return undefined;
   }
 }
 
-function writeCache(file: string, bytes: Buffer): void {
+/** Calls `createCache`, which is slow, only if the folder is writable. */
+function writeCache(file: string, header: Buffer, createCache: () => Cache): void {
   const folder = dirname(file);
   const partial = `${file}.${process.pid}`;
   try {
     fs.mkdirSync(folder, { recursive: true, mode: 0o700 });
-    fs.writeFileSync(partial, bytes, { flush: true });
+    fs.accessSync(folder, fs.constants.W_OK);
+    fs.writeFileSync(partial, Buffer.concat([header, v8.serialize(createCache())]), { flush: true });
     fs.renameSync(partial, file);
     const newestFirst = fs
       .readdirSync(folder)
@@ -88,13 +133,4 @@ function writeCache(file: string, bytes: Buffer): void {
   } catch {
     // The cache only saves time, and a home folder may be read-only or full.
   }
-}
-
-/** Built-in modules that are slow to load, and that libraries require although few commands use them. */
-const LAZY_BUILTINS = /^(?:node:)?(?:child_process|zlib|readline|crypto|net)$/;
-
-function lazyBuiltin(name: string): unknown {
-  const load = (): Record<PropertyKey, unknown> =>
-    process.getBuiltinModule(name) as Record<PropertyKey, unknown>;
-  return LAZY_BUILTINS.test(name) ? new Proxy({}, { get: (_, member) => load()[member] }) : load();
 }

@@ -4,7 +4,6 @@
  */
 import { closeSync, openSync, readFileSync, readSync } from 'node:fs';
 import { Readable } from 'node:stream';
-import { constants, createGunzip } from 'node:zlib';
 import { contentOf, fromBlocks } from './blocks.ts';
 import { HistoryFormatError } from './malformed.ts';
 import { isReadOnce, openKeptCopy } from './read-once.ts';
@@ -100,7 +99,7 @@ async function* gunzipChunks(fd: number, file: string, onCut: () => void): Async
     if (error.code !== 'Z_BUF_ERROR')
       throw new HistoryFormatError(file, 1, 1, `the gzip data is damaged: ${error.message}`);
     // The file is truncated. Decompress again with a sync flush to get the output that zlib held back.
-    for await (const chunk of gunzip(fd, constants.Z_SYNC_FLUSH)) {
+    for await (const chunk of gunzip(fd, zlib().constants.Z_SYNC_FLUSH)) {
       if (given < chunk.length) yield chunk.subarray(given);
       given = Math.max(0, given - chunk.length);
     }
@@ -108,8 +107,8 @@ async function* gunzipChunks(fd: number, file: string, onCut: () => void): Async
   }
 }
 
-async function* gunzip(fd: number, finishFlush = constants.Z_FINISH): AsyncGenerator<Buffer> {
-  const gunzip = createGunzip({ chunkSize: CHUNK_BYTES, finishFlush });
+async function* gunzip(fd: number, finishFlush = zlib().constants.Z_FINISH): AsyncGenerator<Buffer> {
+  const gunzip = zlib().createGunzip({ chunkSize: CHUNK_BYTES, finishFlush });
   const source = Readable.from(copyChunks(readPiecesAt(fd)));
   source.on('error', (error) => gunzip.destroy(error));
   try {
@@ -126,4 +125,9 @@ function* copyChunks(pieces: Iterable<Buffer>): Generator<Buffer> {
 
 function isZlibError(error: unknown): error is Error & { readonly code: string } {
   return error instanceof Error && 'code' in error && String(error.code).startsWith('Z_');
+}
+
+/** Loaded on first use, because most histories are not compressed. */
+function zlib() {
+  return process.getBuiltinModule('node:zlib');
 }

@@ -32,7 +32,7 @@ const modificationTime = (file: string): number =>
 
 /** Vitest's global setup: builds if a source file is newer than the build, so that tests never run outdated code. */
 export function setup(): void {
-  const built = modificationTime('dist/bundled/check.script.js');
+  const built = modificationTime('dist/bundled/precompiled.json');
   const sources = SOURCE_FOLDERS.flatMap((folder) =>
     readdirSync(join(ROOT, folder), { recursive: true, encoding: 'utf8' }).map((file) => `${folder}/${file}`),
   ).filter((file) => isBuilt(file) && !/\/(dist|node_modules)\//.test(file));

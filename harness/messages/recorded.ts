@@ -1,7 +1,6 @@
 /** Reads the messages between nodes and clients that `harness/runner` recorded next to a run's history. */
 import { createReadStream } from 'node:fs';
 import { dirname, join } from 'node:path';
-import { createInterface } from 'node:readline';
 import type { Json } from '../../history/op.ts';
 import { parseExact } from '../hosts/stdio/exact-json.ts';
 import { isSafeFile } from '../store/run-files.ts';
@@ -34,6 +33,8 @@ export async function* readMessages(
   from = 0,
   until = Infinity,
 ): AsyncGenerator<RecordedMessage> {
+  // Loaded on first use, so that `check` starts faster.
+  const { createInterface } = process.getBuiltinModule('node:readline');
   for await (const line of createInterface({ input: createReadStream(file), crlfDelay: Infinity })) {
     const sent = Number(SENT_TIME_PATTERN.exec(line)?.[1]);
     if (sent < from || sent > until) continue;

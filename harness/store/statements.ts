@@ -1,7 +1,6 @@
 /** `statements.jsonl`: what an SQL client sent for each operation, one operation on each line. */
 import { createReadStream } from 'node:fs';
 import { dirname, join } from 'node:path';
-import { createInterface } from 'node:readline';
 import { z } from 'zod';
 import type { SentStatement } from '../../systems/contract.ts';
 import { isSafeFile } from './run-files.ts';
@@ -53,6 +52,8 @@ export async function readStatements(
   isWanted: (index: number) => boolean,
 ): Promise<readonly OpStatements[]> {
   const found: OpStatements[] = [];
+  // Loaded on first use, so that `check` starts faster.
+  const { createInterface } = process.getBuiltinModule('node:readline');
   for await (const line of createInterface({ input: createReadStream(file) })) {
     const [, op, end] = /^\{"op":(\d+),"end":(\d+),/.exec(line) ?? [];
     if (op === undefined || !(isWanted(Number(op)) || isWanted(Number(end)))) continue;

@@ -1,6 +1,9 @@
 /** The entry point of the worker thread of `supervised.ts`. */
-import { loadPrecompiled } from '../../precompiled.ts';
-import type * as CheckScript from './script.ts';
+import { builtModule } from '../../built.ts';
+import type * as Precompiled from '../../precompiled.ts';
+import type * as Serve from './serve.ts';
 
-const { serve } = loadPrecompiled<typeof CheckScript>('check')?.exports ?? (await import('./serve.ts'));
+// A static import would split the loader into two files of the bundle, and every check would load both.
+const loader = (await import(builtModule(import.meta.url, '../../precompiled').href)) as typeof Precompiled;
+const { serve } = (await loader.runPrecompiled(builtModule(import.meta.url, 'serve'))) as typeof Serve;
 serve();

@@ -1,0 +1,39 @@
+/**
+ * Converts a chunk of the bundle from an ES module to a script, because Node.js 20 has a code cache only for scripts.
+ * Handles only the syntax that the bundler writes; `build/precompiled.js` fails the build on any other.
+ */
+
+export type ChunkExports = Record<string, unknown>;
+
+/** What a script uses in place of module syntax. */
+export interface ChunkContext {
+  readonly url: string;
+  require(specifier: string): ChunkExports;
+  import(specifier: string): Promise<unknown>;
+}
+
+/** The value of a script. */
+export type ChunkFunction = (context: ChunkContext) => ChunkExports | undefined;
+
+const MODULE_SYNTAX =
+  /^import (?:(.+) from )?("[^"]+");$|^export (\{.*\});$|\bimport(?:\(|\.meta\.(?=url\b))/gm;
+
+/** Keeps the line numbers, so that stack traces refer to the chunk's file. `onReplace` gets the offset of each change. */
+export function chunkAsScript(code: string, onReplace?: (offset: number) => void): string {
+  const body = code.replaceAll(
+    MODULE_SYNTAX,
+    (match, imported?: string, specifier?: string, exported?: string, offset?: number) => {
+      onReplace?.(offset!);
+      if (exported !== undefined) return `return ${exported.replaceAll(/([\w$]+) as ([\w$]+)/g, '$2: $1')};`;
+      if (specifier === undefined) return match === 'import(' ? '__chunk.import(' : '__chunk.';
+      const call = `__chunk.require(${specifier});`;
+      return imported === undefined ? call : `const ${imported.replaceAll(' as ', ': ')} = ${call}`;
+    },
+  );
+  // One other character would double the size of the string, in memory and in the cache.
+  const ascii = body.replaceAll(
+    /[^\0-\x7f]/g,
+    (char) => `\\u${char.charCodeAt(0).toString(16).padStart(4, '0')}`,
+  );
+  return `(function (__chunk) {'use strict';${ascii}\n})`;
+}
