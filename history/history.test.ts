@@ -73,20 +73,24 @@ describe('what is written is read back', () => {
 });
 
 describe('a history of a killed harness', () => {
-  test('a history truncated at any byte yields the earlier ops and a report of the incomplete line', () => {
-    const ops = writeHistory([1, 2, 3, 4]);
-    const bytes = readFileSync(file);
-    for (let size = bytes.length; size >= 0; size--) {
-      truncateSync(file, size);
-      const torn: TornLine[] = [];
-      const read = [...readHistory(file, (line) => torn.push(line))];
-      expect(read).toEqual(ops.slice(0, read.length));
-      const whole = bytes.subarray(0, size).toString('latin1').split('\n').length - 1;
-      // A last line that lacks only its newline counts as complete.
-      expect(read.length === whole || (read.length === whole + 1 && torn.length === 0)).toBe(true);
-      if (size > 0 && read.length === whole && bytes[size - 1] !== 10) expect(torn).toHaveLength(1);
-    }
-  });
+  test(
+    'a history truncated at any byte yields the earlier ops and a report of the incomplete line',
+    { tags: ['deep'] },
+    () => {
+      const ops = writeHistory([1, 2, 3, 4]);
+      const bytes = readFileSync(file);
+      for (let size = bytes.length; size >= 0; size--) {
+        truncateSync(file, size);
+        const torn: TornLine[] = [];
+        const read = [...readHistory(file, (line) => torn.push(line))];
+        expect(read).toEqual(ops.slice(0, read.length));
+        const whole = bytes.subarray(0, size).toString('latin1').split('\n').length - 1;
+        // A last line that lacks only its newline counts as complete.
+        expect(read.length === whole || (read.length === whole + 1 && torn.length === 0)).toBe(true);
+        if (size > 0 && read.length === whole && bytes[size - 1] !== 10) expect(torn).toHaveLength(1);
+      }
+    },
+  );
 });
 
 describe('a malformed history is rejected with its location', () => {

@@ -89,7 +89,7 @@ test("clock faults of several nemesis entries add up, and healing one keeps the 
   scene.expectHealed();
 });
 
-test('clock offsets are sampled per node and are never zero', async () => {
+test('clock offsets are sampled per node and are never zero', { tags: ['deep'] }, async () => {
   const scene = new NemesisFixture(1000 * 60);
   const happened = await scene.run([
     bump(0, { target: 'all', offset: { min: -1, max: 1 }, timing: clockTiming(100, 10) }),

@@ -31,7 +31,7 @@ seed: 1
 const STACK_WORKLOAD = '{ model: stack, functions: { push: { word: put, weight: 2 }, pop: { word: take } } }';
 
 describe('a stack whose client names its operations put and take', () => {
-  test('a correct stack is valid, and is drained at the end', async () => {
+  test('a correct stack is valid, and is drained at the end', { tags: ['deep'] }, async () => {
     const { verdict, checks } = await simulate(planOf(STACK_WORKLOAD));
     expect(verdict, JSON.stringify(checks)).toBe('valid');
   });

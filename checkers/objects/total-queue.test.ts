@@ -303,22 +303,26 @@ describe('properties of total-queue', () => {
     );
   });
 
-  test('the total-queue check rejects the loss of an acknowledged element if every dequeue has a known outcome', () => {
-    fc.assert(
-      fc.property(randomCalls, fc.nat(), (calls, pick) => {
-        const history = historyOf(calls);
-        const { excused, recovered } = detailsOf(judge(totalQueue(), history).details);
-        const drained = history.at(-1)!;
-        const content = drained.value as readonly Json[];
-        // Skip histories with recovered or excused elements, where a missing element is not certainly lost.
-        fc.pre(content.length > 0 && excused === 0 && recovered.count === 0);
-        const without = content.filter((_, at) => at !== pick % content.length);
-        const forgetful = [...history.slice(0, -1), { ...drained, value: without }];
-        expect(judge(totalQueue(), forgetful).verdict, formatHistory(forgetful)).toBe('invalid');
-      }),
-      runs,
-    );
-  });
+  test(
+    'the total-queue check rejects the loss of an acknowledged element if every dequeue has a known outcome',
+    { tags: ['deep'] },
+    () => {
+      fc.assert(
+        fc.property(randomCalls, fc.nat(), (calls, pick) => {
+          const history = historyOf(calls);
+          const { excused, recovered } = detailsOf(judge(totalQueue(), history).details);
+          const drained = history.at(-1)!;
+          const content = drained.value as readonly Json[];
+          // Skip histories with recovered or excused elements, where a missing element is not certainly lost.
+          fc.pre(content.length > 0 && excused === 0 && recovered.count === 0);
+          const without = content.filter((_, at) => at !== pick % content.length);
+          const forgetful = [...history.slice(0, -1), { ...drained, value: without }];
+          expect(judge(totalQueue(), forgetful).verdict, formatHistory(forgetful)).toBe('invalid');
+        }),
+        runs,
+      );
+    },
+  );
 
   test('brute force finds no valid order for a history that the total-queue check calls invalid', () => {
     const mutated = fc.record({

@@ -145,13 +145,17 @@ describe('a plan in a test', () => {
     seed: 3,
   };
 
-  test('runPlan resolves if the verdict is the expected one, and the run folder can be checked again', async () => {
-    const out = join(folder, 'results');
-    const run = await runPlan(plan, { out });
-    expect(run.verdict).toMatchObject({ plan: 'in-a-test', seed: 3, verdict: 'valid' });
-    await assertLinearizable(run.folder);
-    await assertLinearizable(join(run.folder, 'history.jsonl'), 'kv');
-  });
+  test(
+    'runPlan resolves if the verdict is the expected one, and the run folder can be checked again',
+    { tags: ['deep'] },
+    async () => {
+      const out = join(folder, 'results');
+      const run = await runPlan(plan, { out });
+      expect(run.verdict).toMatchObject({ plan: 'in-a-test', seed: 3, verdict: 'valid' });
+      await assertLinearizable(run.folder);
+      await assertLinearizable(join(run.folder, 'history.jsonl'), 'kv');
+    },
+  );
 
   test('runPlan rejects on an unexpected verdict, with the explanation and a command that reproduces it', async () => {
     const file = join(root, 'plans/bugs/raft-kv/stale-read.yaml');

@@ -229,13 +229,17 @@ describe('steering', () => {
     },
   );
 
-  test('guided exploration favours plans that reached rare coverage marks; unguided, a plan depends only on its seed', async () => {
-    const rare = (plans: readonly Plan[]): number =>
-      plans.filter((plan) => marked(plan).marks['rare'] !== undefined).length;
-    const [steered, unsteered] = [await plansOf(4, true), await plansOf(4, false)];
-    expect(rare(steered)).toBeGreaterThan(2 * rare(unsteered));
-    expect(steered.slice(0, MAX_SEEDS_IN_FLIGHT)).toEqual(unsteered.slice(0, MAX_SEEDS_IN_FLIGHT));
-  });
+  test(
+    'guided exploration favours plans that reached rare coverage marks; unguided, a plan depends only on its seed',
+    { tags: ['deep'] },
+    async () => {
+      const rare = (plans: readonly Plan[]): number =>
+        plans.filter((plan) => marked(plan).marks['rare'] !== undefined).length;
+      const [steered, unsteered] = [await plansOf(4, true), await plansOf(4, false)];
+      expect(rare(steered)).toBeGreaterThan(2 * rare(unsteered));
+      expect(steered.slice(0, MAX_SEEDS_IN_FLIGHT)).toEqual(unsteered.slice(0, MAX_SEEDS_IN_FLIGHT));
+    },
+  );
 
   test('explore counts coverage marks by hits and by seeds, including declared marks that were never reached', async () => {
     const { options } = setUpExploration(marked);

@@ -163,12 +163,16 @@ explore:
     );
   });
 
-  test('explore counts a violation as known in a configuration variant that expects it', async () => {
-    const { tally } = await runExploration(swarmSpaceOf(VARIANTS), (plan) =>
-      plan.onViolation === 'continue' ? invalidSeed('lost') : judgedSeed(),
-    );
-    expect(tally).toMatchObject({ seeds: 9, invalid: 0, known: 9 - tally.valid });
-  });
+  test(
+    'explore counts a violation as known in a configuration variant that expects it',
+    { tags: ['deep'] },
+    async () => {
+      const { tally } = await runExploration(swarmSpaceOf(VARIANTS), (plan) =>
+        plan.onViolation === 'continue' ? invalidSeed('lost') : judgedSeed(),
+      );
+      expect(tally).toMatchObject({ seeds: 9, invalid: 0, known: 9 - tally.valid });
+    },
+  );
 
   test.each([
     ['[]', ['do']],

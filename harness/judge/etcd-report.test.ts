@@ -237,55 +237,59 @@ test('an etcd robustness report is refused if the store did not start empty, or 
   expect(await checkReport([createKeyA], { model: 'kv' })).toMatch(/^refused.*omit --model/s);
 });
 
-test('restricting etcd writes to their possible revisions never changes a verdict', () => {
-  const key = fc.constantFrom('a', 'b');
-  const request = fc.record({
-    key,
-    kind: fc.constantFrom('put', 'put', 'delete', 'list'),
-    value: fc.constantFrom('1', '2', '3', '4'),
-    isConditional: fc.boolean(),
-    outcome: fc.constantFrom('answered', 'answered', 'applied', 'applied', 'lost', 'forgotten'),
-  });
-  const verdicts = new Set<string>();
-  fc.assert(
-    fc.property(fc.array(request, { minLength: 4, maxLength: 10 }), (requests) => {
-      const store = new Map<string, ReturnType<typeof keyValue>>();
-      let revision = 1;
-      const exchanges = requests.map(({ key, kind, value, isConditional, outcome }) => {
-        if (kind === 'list')
+test(
+  'restricting etcd writes to their possible revisions never changes a verdict',
+  { tags: ['deep'] },
+  () => {
+    const key = fc.constantFrom('a', 'b');
+    const request = fc.record({
+      key,
+      kind: fc.constantFrom('put', 'put', 'delete', 'list'),
+      value: fc.constantFrom('1', '2', '3', '4'),
+      isConditional: fc.boolean(),
+      outcome: fc.constantFrom('answered', 'answered', 'applied', 'applied', 'lost', 'forgotten'),
+    });
+    const verdicts = new Set<string>();
+    fc.assert(
+      fc.property(fc.array(request, { minLength: 4, maxLength: 10 }), (requests) => {
+        const store = new Map<string, ReturnType<typeof keyValue>>();
+        let revision = 1;
+        const exchanges = requests.map(({ key, kind, value, isConditional, outcome }) => {
+          if (kind === 'list')
+            return parseExchange(
+              rangeRequest(),
+              rangeResponse(
+                revision,
+                [...store.keys()].sort().map((name) => store.get(name)!),
+              ),
+            )!;
+          const input = txn(isConditional ? revisionCondition(key, store.get(key)?.ModRevision ?? 0) : [], [
+            kind === 'put' ? put(key, value) : del(key),
+          ]);
+          const changes = kind === 'put' || store.has(key);
+          const output = txnResponse(revision + Number(changes), {
+            Deleted: Number(kind === 'delete' && changes),
+          });
+          if (changes && (outcome === 'answered' || outcome === 'applied')) {
+            revision++;
+            if (kind === 'put') store.set(key, keyValue(key, value, revision));
+            else store.delete(key);
+          }
           return parseExchange(
-            rangeRequest(),
-            rangeResponse(
-              revision,
-              [...store.keys()].sort().map((name) => store.get(name)!),
-            ),
+            input,
+            outcome === 'answered' || outcome === 'forgotten' ? output : TIMEOUT_RESPONSE,
           )!;
-        const input = txn(isConditional ? revisionCondition(key, store.get(key)?.ModRevision ?? 0) : [], [
-          kind === 'put' ? put(key, value) : del(key),
-        ]);
-        const changes = kind === 'put' || store.has(key);
-        const output = txnResponse(revision + Number(changes), {
-          Deleted: Number(kind === 'delete' && changes),
         });
-        if (changes && (outcome === 'answered' || outcome === 'applied')) {
-          revision++;
-          if (kind === 'put') store.set(key, keyValue(key, value, revision));
-          else store.delete(key);
-        }
-        return parseExchange(
-          input,
-          outcome === 'answered' || outcome === 'forgotten' ? output : TIMEOUT_RESPONSE,
-        )!;
-      });
-      const verdict = verdictOf(exchanges);
-      verdicts.add(verdict);
-      expect(verdictOf(withRevisions(exchanges, []))).toBe(verdict);
-      if (requests.every(({ outcome }) => outcome !== 'forgotten')) expect(verdict).toBe('valid');
-    }),
-    { numRuns: 500 },
-  );
-  expect(verdicts).toEqual(new Set(['valid', 'invalid']));
-});
+        const verdict = verdictOf(exchanges);
+        verdicts.add(verdict);
+        expect(verdictOf(withRevisions(exchanges, []))).toBe(verdict);
+        if (requests.every(({ outcome }) => outcome !== 'forgotten')) expect(verdict).toBe('valid');
+      }),
+      { numRuns: 500 },
+    );
+    expect(verdicts).toEqual(new Set(['valid', 'invalid']));
+  },
+);
 
 /** Each request overlaps with the next one. */
 function verdictOf(exchanges: readonly RequestWithResponse[]): string {

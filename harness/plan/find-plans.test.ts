@@ -73,7 +73,7 @@ test('a missing path is reported instead of matching a built-in plan', () => {
   expect(hintOf('zzzzzzzz')).toContain('faultline list plans');
 });
 
-test('each listed plan name can be run and has a description', () => {
+test('each listed plan name can be run and has a description', { tags: ['deep'] }, () => {
   const all = planNames();
   expect(all.map(({ name }) => name)).toEqual(
     expect.arrayContaining(['raft-kv', 'real/etcd', 'explore/gfs']),

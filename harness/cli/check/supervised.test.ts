@@ -52,7 +52,7 @@ test('--timeout ends a check whose input never ends', async () => {
   });
 });
 
-test('--memory ends a check that exceeds the limit while reading', async () => {
+test('--memory ends a check that exceeds the limit while reading', { tags: ['deep'] }, async () => {
   // Records of whole operations are held in memory for sorting, so reading this file exceeds the limit.
   const rows = Array.from({ length: 400_000 }, (_, at) => `0,${2 * at},${2 * at + 1},write,${at}`);
   writeFileSync(join(folder, 'large.csv'), `client,start,end,op,value\n${rows.join('\n')}`);

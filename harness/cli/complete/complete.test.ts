@@ -118,26 +118,30 @@ done`;
   return bash.stdout.split('\n');
 }
 
-test('the bash completion script works without executing typed text or writing files', async () => {
-  writeFileSync(join(folder, 'notes.md'), 'mine');
-  const answers = await bashCompletionsOf([
-    'faultline run plans/',
-    'faultline run plan.yaml --host=s',
-    'faultline list bugs > notes.md --js',
-    'faultline run $(touch pwned) `touch pwned` ; touch pwned ; --pl',
-    'faultline run plan.yaml --set system.bugs=[stale-read',
-  ]);
-  // After = and : bash replaces only the rest of the word.
-  expect(answers).toEqual([
-    'plans/a.yaml plans/deep/b.yml',
-    'sim stdio ssh',
-    '--json',
-    '--plain',
-    '[stale-read]',
-  ]);
-  expect(existsSync(join(folder, 'pwned'))).toBe(false);
-  expect(readFileSync(join(folder, 'notes.md'), 'utf8')).toBe('mine');
-});
+test(
+  'the bash completion script works without executing typed text or writing files',
+  { tags: ['deep'] },
+  async () => {
+    writeFileSync(join(folder, 'notes.md'), 'mine');
+    const answers = await bashCompletionsOf([
+      'faultline run plans/',
+      'faultline run plan.yaml --host=s',
+      'faultline list bugs > notes.md --js',
+      'faultline run $(touch pwned) `touch pwned` ; touch pwned ; --pl',
+      'faultline run plan.yaml --set system.bugs=[stale-read',
+    ]);
+    // After = and : bash replaces only the rest of the word.
+    expect(answers).toEqual([
+      'plans/a.yaml plans/deep/b.yml',
+      'sim stdio ssh',
+      '--json',
+      '--plain',
+      '[stale-read]',
+    ]);
+    expect(existsSync(join(folder, 'pwned'))).toBe(false);
+    expect(readFileSync(join(folder, 'notes.md'), 'utf8')).toBe('mine');
+  },
+);
 
 test.each(['bash', 'zsh', 'fish', 'powershell'])(
   'complete prints a completion script for %s',

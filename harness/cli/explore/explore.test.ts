@@ -54,21 +54,25 @@ function plan(text = PLAN): string {
 }
 
 describe('a correct system', () => {
-  test('exploring a correct system exits with 0, counts every seed and reports coverage marks', async () => {
-    const run = await faultline('explore', plan(), '--seeds', '4', '--json');
-    const report = reportOf(run);
-    expect(run.exitCode).toBe(0);
-    const { seeds, valid, unknown, invalid, virtual } = report.tally;
-    expect(seeds).toBe(4);
-    expect(valid + unknown).toBe(4);
-    expect(invalid).toBe(0);
-    expect(virtual).toBeGreaterThanOrEqual(4 * 2000);
-    expect(report.marks.find(({ mark }) => mark === 'leader')).toMatchObject({
-      seeds: 4,
-      about: 'a node won an election',
-    });
-    expect(existsSync(join(folder, 'results', 'small'))).toBe(true);
-  });
+  test(
+    'exploring a correct system exits with 0, counts every seed and reports coverage marks',
+    { tags: ['deep'] },
+    async () => {
+      const run = await faultline('explore', plan(), '--seeds', '4', '--json');
+      const report = reportOf(run);
+      expect(run.exitCode).toBe(0);
+      const { seeds, valid, unknown, invalid, virtual } = report.tally;
+      expect(seeds).toBe(4);
+      expect(valid + unknown).toBe(4);
+      expect(invalid).toBe(0);
+      expect(virtual).toBeGreaterThanOrEqual(4 * 2000);
+      expect(report.marks.find(({ mark }) => mark === 'leader')).toMatchObject({
+        seeds: 4,
+        about: 'a node won an election',
+      });
+      expect(existsSync(join(folder, 'results', 'small'))).toBe(true);
+    },
+  );
 
   test(
     'the text output of explore lists reached and unreached coverage marks',

@@ -69,67 +69,71 @@ function shouldPass(seeds: readonly Seed[], known: readonly string[], percent: n
   );
 }
 
-test('a campaign passes if and only if every finding is known and enough seeds are conclusive', async () => {
-  const plan = planFrom(SMALL);
-  const root = buildSpace(plan, catalogue);
-  const outcomes = new Set<boolean>();
-  const campaigns = fc.record({
-    seeds: fc.array(seedArbitrary, { minLength: 1, maxLength: 8 }),
-    known: signaturesArbitrary,
-    percent: fc.constantFrom(0, 20, 50, 100),
-    shards: fc.integer({ min: 1, max: 3 }),
-    keepGoing: fc.boolean(),
-  });
-  await fc.assert(
-    fc.asyncProperty(campaigns, async ({ seeds, known, percent, shards, keepGoing }) => {
-      const configure = (seed: number): Space => {
-        const { variant } = seeds[seed]!;
-        const expectedFindings = variant === 'bare' ? undefined : variant;
-        return { ...root, ...(variant && { documented: { expect: 'invalid', expectedFindings } }) };
-      };
-      const reports = [];
-      for (let index = 1; index <= shards; index++) {
-        const explored = await explore(
-          { ...root, configure },
-          {
-            runner: { run: async ({ seed }) => outcomeOf(seeds[seed]!) },
-            first: 0,
-            seeds: seeds.length,
-            shard: { index, of: shards },
-            duration: Infinity,
-            jobs: 2,
-            steer: false,
-            keepGoing,
-            known: new Set(known),
-            signal: new AbortController().signal,
-            marks: {},
-            save: ({ seed }) => `${seed}.yaml`,
-          },
-        );
-        const run = {
-          file: 'p.yaml',
-          host: 'sim',
-          first: 0,
-          steered: false,
-          interrupted: false,
-          jobs: 2,
-          elapsed: 1,
-          peakMemory: 1,
-          recorded: [],
+test(
+  'a campaign passes if and only if every finding is known and enough seeds are conclusive',
+  { tags: ['deep'] },
+  async () => {
+    const plan = planFrom(SMALL);
+    const root = buildSpace(plan, catalogue);
+    const outcomes = new Set<boolean>();
+    const campaigns = fc.record({
+      seeds: fc.array(seedArbitrary, { minLength: 1, maxLength: 8 }),
+      known: signaturesArbitrary,
+      percent: fc.constantFrom(0, 20, 50, 100),
+      shards: fc.integer({ min: 1, max: 3 }),
+      keepGoing: fc.boolean(),
+    });
+    await fc.assert(
+      fc.asyncProperty(campaigns, async ({ seeds, known, percent, shards, keepGoing }) => {
+        const configure = (seed: number): Space => {
+          const { variant } = seeds[seed]!;
+          const expectedFindings = variant === 'bare' ? undefined : variant;
+          return { ...root, ...(variant && { documented: { expect: 'invalid', expectedFindings } }) };
         };
-        const report = reportOf(explored, {
-          ...run,
-          plan: { ...plan, explore: { maxUnknown: percent / 100 } },
-        });
-        reports.push(explorationReportSchema.parse(JSON.parse(JSON.stringify(report))));
-      }
-      const merged = mergedReport(reports);
-      const passes = shouldPass(seeds, known, percent);
-      outcomes.add(passes);
-      expect(exploreExit(merged) === 0).toBe(passes);
-      expect(campaignCases(merged, undefined).some(({ status }) => isFailingStatus(status))).toBe(!passes);
-    }),
-    { numRuns: 400 },
-  );
-  expect(outcomes.size).toBe(2);
-});
+        const reports = [];
+        for (let index = 1; index <= shards; index++) {
+          const explored = await explore(
+            { ...root, configure },
+            {
+              runner: { run: async ({ seed }) => outcomeOf(seeds[seed]!) },
+              first: 0,
+              seeds: seeds.length,
+              shard: { index, of: shards },
+              duration: Infinity,
+              jobs: 2,
+              steer: false,
+              keepGoing,
+              known: new Set(known),
+              signal: new AbortController().signal,
+              marks: {},
+              save: ({ seed }) => `${seed}.yaml`,
+            },
+          );
+          const run = {
+            file: 'p.yaml',
+            host: 'sim',
+            first: 0,
+            steered: false,
+            interrupted: false,
+            jobs: 2,
+            elapsed: 1,
+            peakMemory: 1,
+            recorded: [],
+          };
+          const report = reportOf(explored, {
+            ...run,
+            plan: { ...plan, explore: { maxUnknown: percent / 100 } },
+          });
+          reports.push(explorationReportSchema.parse(JSON.parse(JSON.stringify(report))));
+        }
+        const merged = mergedReport(reports);
+        const passes = shouldPass(seeds, known, percent);
+        outcomes.add(passes);
+        expect(exploreExit(merged) === 0).toBe(passes);
+        expect(campaignCases(merged, undefined).some(({ status }) => isFailingStatus(status))).toBe(!passes);
+      }),
+      { numRuns: 400 },
+    );
+    expect(outcomes.size).toBe(2);
+  },
+);

@@ -141,19 +141,23 @@ describe('init', () => {
   });
 });
 
-test('an exception in a node is reported with the location of its stack trace', async () => {
-  await initDemoProject();
-  const file = join(folder, 'demo', 'system', 'primary.js');
-  const broken = readFileSync(file, 'utf8').replace(
-    "if (f === 'get')",
-    "if (f === 'cas') throw new Error('oh no');\n    if (f === 'get')",
-  );
-  writeFileSync(file, broken);
-  const run = await faultline('demo', 'run', 'plan.yaml', '--host', 'sim', '--time', '7s');
-  expect(run.stdout).toMatch(/n1 exited unexpectedly at .*: Error: oh no; see nodes\/n1\/node.log/);
-  const log = readFileSync(join(folder, 'demo', 'results', 'latest', 'nodes', 'n1', 'node.log'), 'utf8');
-  expect(log).toMatch(/Primary\.onRequest .*primary\.js:\d+/);
-});
+test(
+  'an exception in a node is reported with the location of its stack trace',
+  { tags: ['deep'] },
+  async () => {
+    await initDemoProject();
+    const file = join(folder, 'demo', 'system', 'primary.js');
+    const broken = readFileSync(file, 'utf8').replace(
+      "if (f === 'get')",
+      "if (f === 'cas') throw new Error('oh no');\n    if (f === 'get')",
+    );
+    writeFileSync(file, broken);
+    const run = await faultline('demo', 'run', 'plan.yaml', '--host', 'sim', '--time', '7s');
+    expect(run.stdout).toMatch(/n1 exited unexpectedly at .*: Error: oh no; see nodes\/n1\/node.log/);
+    const log = readFileSync(join(folder, 'demo', 'results', 'latest', 'nodes', 'n1', 'node.log'), 'utf8');
+    expect(log).toMatch(/Primary\.onRequest .*primary\.js:\d+/);
+  },
+);
 
 test('list describes a custom system', async () => {
   await initDemoProject();

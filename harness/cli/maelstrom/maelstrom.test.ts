@@ -77,7 +77,7 @@ const startCli = (...args: string[]) =>
   });
 
 describe('a node that speaks the protocol', () => {
-  test("a Maelstrom node can be tested with Maelstrom's own options", async () => {
+  test("a Maelstrom node can be tested with Maelstrom's own options", { tags: ['deep'] }, async () => {
     const options = ['--node-count', '1', '--time-limit', '0.5', '--rate', '50', '--log-stderr'];
     const echo = await startCli(
       'maelstrom',

@@ -333,17 +333,21 @@ describe('step limits', () => {
   });
 });
 
-test('if only one random plan is valid, explore spends about an eighth of the seeds on mutations of it', () => {
-  const search = new Search(spaceWith(), new Set());
-  const fresh = (): number => search.results.find(({ name }) => name === 'fresh')?.seeds ?? 0;
-  // Seed 1 is the only fresh seed that can be a parent. It and its descendants each reach something new.
-  for (let seed = 0; seed < 100; seed++) {
-    const candidate = search.candidateFor(seed);
-    const isParent = seed === 1 || candidate.drawnFor === undefined;
-    search.learn(
-      candidate,
-      outcomeWith({ verdict: isParent ? 'valid' : 'unknown', observed: { features: [`log ${seed}`] } }),
-    );
-  }
-  expect(100 - fresh()).toBe(15);
-});
+test(
+  'if only one random plan is valid, explore spends about an eighth of the seeds on mutations of it',
+  { tags: ['deep'] },
+  () => {
+    const search = new Search(spaceWith(), new Set());
+    const fresh = (): number => search.results.find(({ name }) => name === 'fresh')?.seeds ?? 0;
+    // Seed 1 is the only fresh seed that can be a parent. It and its descendants each reach something new.
+    for (let seed = 0; seed < 100; seed++) {
+      const candidate = search.candidateFor(seed);
+      const isParent = seed === 1 || candidate.drawnFor === undefined;
+      search.learn(
+        candidate,
+        outcomeWith({ verdict: isParent ? 'valid' : 'unknown', observed: { features: [`log ${seed}`] } }),
+      );
+    }
+    expect(100 - fresh()).toBe(15);
+  },
+);

@@ -186,7 +186,7 @@ test('the inspector follows the size of the terminal, small and large', { tags: 
   await expectSnapshot(await terminal.frame('its result does not fit the current state'), 'large');
 });
 
-test('the terminal is restored after a signal', async () => {
+test('the terminal is restored after a signal', { tags: ['deep'] }, async () => {
   const terminal = startInspector([EARLIER_RUN]);
   await terminal.frame('[1 summary]');
   terminal.signal('SIGTERM');
