@@ -131,6 +131,7 @@ pages() {
 }
 
 step computes test "the README's test command" npm test
+step computes lint "lint rules, formatting, import rules and unused exports" npm run lint
 step computes deep 'slow tests, and property tests with all their cases' deep_tests
 step computes packed 'the package, installed into an empty project' bash .ci/packed.sh
 step computes releases 'the fixtures of each release still work' \
