@@ -49,7 +49,7 @@ explore:
         nemesis: [{ fault: partition, shape: isolate-leader, every: 9s, for: 2s, after: 1s }]
 `;
 
-const root = realpathSync(mkdtempSync(join(tmpdir(), 'faultline-campaign-')));
+let root: string;
 const SINGLE_JOB_ARGS = ['--keep-going', '--no-steer', '--jobs', '1'];
 /** The campaign's folder, relative to `root`, as the output of `explore` names it. */
 let campaignFolder: string;
@@ -74,6 +74,7 @@ function copyResultsTo(out: string, changes: object = {}): string {
 }
 
 beforeAll(async () => {
+  root = realpathSync(mkdtempSync(join(tmpdir(), 'faultline-campaign-')));
   writeFileSync(join(root, 'small.yaml'), PLAN);
   campaignFolder = campaignFolderOf(
     (await faultlineIn(root, 'explore', 'small.yaml', '--seeds', '90', ...SINGLE_JOB_ARGS)).stdout,
