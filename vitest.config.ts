@@ -3,7 +3,7 @@ import { fromBuild } from './testing/from-build.ts';
 import { DurationSequencer } from './testing/sequencer.ts';
 
 const TEST_FILES = '**/*.test.{ts,tsx}';
-const EXCLUDED = ['**/dist/**', '**/node_modules/**'];
+const EXCLUDED_PATHS = ['**/dist/**', '**/node_modules/**'];
 /** Tests of the hosts that start processes. They inspect their own process's children, so each file needs a new one. */
 const ISOLATED_TESTS = `harness/hosts/!(sim|stdio)/${TEST_FILES}`;
 
@@ -38,14 +38,14 @@ export default defineConfig({
         test: {
           name: 'shared',
           include: [`{bench,checkers,harness,history,nemesis,plans,systems,workloads}/${TEST_FILES}`],
-          exclude: [...EXCLUDED, ISOLATED_TESTS],
+          exclude: [...EXCLUDED_PATHS, ISOLATED_TESTS],
           isolate: false,
         },
       },
       {
         extends: true,
         plugins: [fromBuild],
-        test: { name: 'isolated', include: [ISOLATED_TESTS], exclude: EXCLUDED },
+        test: { name: 'isolated', include: [ISOLATED_TESTS], exclude: EXCLUDED_PATHS },
       },
     ],
   },

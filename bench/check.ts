@@ -64,7 +64,7 @@ async function runBenchmark(options: BenchOptions): Promise<void> {
   const means = {
     files,
     limits,
-    times: options.quick ? 1 : Math.ceil(options.times),
+    repetitions: options.quick ? 1 : Math.ceil(options.times),
     peer: options.peer,
   };
   const results: CaseMeasurement[] = [];

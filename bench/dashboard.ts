@@ -42,7 +42,7 @@ async function measureDashboardCost(columns: number, rows: number): Promise<void
     columns,
     rows,
   });
-  const screen = await terminal.until('over {', (RUN_SECONDS + 30) * 1000);
+  const screen = await terminal.waitForScreen('over {', (RUN_SECONDS + 30) * 1000);
   terminal.close();
   // Parse the fixture's output.
   const { share, fps } = JSON.parse(/over (\{.*\})/.exec(screen)![1]!) as { share: number; fps: number };
@@ -57,7 +57,7 @@ async function measureDashboardCost(columns: number, rows: number): Promise<void
 async function measureDuringRun(): Promise<void> {
   const shares: Record<'dashboard' | 'plain', number[]> = { dashboard: [], plain: [] };
   for (let round = 0; round < 2; round++) {
-    for (const how of ['dashboard', 'plain'] as const) {
+    for (const mode of ['dashboard', 'plain'] as const) {
       const terminal = startCli(
         'plans/raft-kv.yaml',
         '--time',
@@ -70,18 +70,18 @@ async function measureDuringRun(): Promise<void> {
         'nemesis=[]',
         '--set',
         'workload.keys=100',
-        ...(how === 'plain' ? ['--plain'] : []),
+        ...(mode === 'plain' ? ['--plain'] : []),
       );
-      await terminal.until('first operation answered');
+      await terminal.waitForScreen('first operation answered');
       await sleep(2000);
       const before = readCpuTicks(terminal.pid);
       await sleep(RUN_SECONDS * 1000);
-      shares[how].push((readCpuTicks(terminal.pid) - before) / CLOCK_TICKS_PER_SECOND / RUN_SECONDS);
-      await terminal.exited;
+      shares[mode].push((readCpuTicks(terminal.pid) - before) / CLOCK_TICKS_PER_SECOND / RUN_SECONDS);
+      await terminal.whenExited;
       terminal.close();
     }
   }
-  const all = (how: keyof typeof shares): string => shares[how].map(percent).join(', ');
+  const all = (mode: keyof typeof shares): string => shares[mode].map(percent).join(', ');
   printFigure('harness at 5,000 ops/s with the dashboard', `${all('dashboard')} of a core`, '');
   printFigure('  with plain lines', `${all('plain')} of a core`, '');
   printFigure(
@@ -96,10 +96,10 @@ async function measureViolationDelay(): Promise<void> {
   const delays: number[] = [];
   for (let round = 0; round < 5; round++) {
     const terminal = startCli('plans/bugs/raft-kv/stale-read.yaml', '--seed', String(round + 1));
-    await terminal.until('no valid order allows', 90_000);
-    const shown = Date.now();
+    await terminal.waitForScreen('no valid order allows', 90_000);
+    const shownAt = Date.now();
     terminal.type('s');
-    await terminal.exited;
+    await terminal.whenExited;
     terminal.close();
     const run = join(resultsFolder, 'latest');
     const { seen, started } = runVerdictSchema.parse(
@@ -110,7 +110,7 @@ async function measureViolationDelay(): Promise<void> {
     const ops = lines.map((text) => JSON.parse(text) as Op);
     const { process, index } = ops[seen!.index]!;
     const proof = ops.find((op) => op.process === process && op.index > index)!;
-    delays.push(shown - Date.parse(started) - proof.time / 1e6);
+    delays.push(shownAt - Date.parse(started) - proof.time / 1e6);
   }
   printFigure(
     'from the op that proves a violation to the banner',

@@ -29,7 +29,7 @@ import { system } from '../systems/gfs/index.ts';
 import { settingsFrom } from '../systems/gfs/settings.ts';
 
 const FILE_PATH = '/stream';
-const TIMEOUT = 120_000;
+const OPERATION_TIMEOUT_MS = 120_000;
 /** Bytes per client request, typical for an application. */
 const REQUEST_BYTES = 4 * 1024 * 1024;
 
@@ -118,27 +118,29 @@ async function measureStreaming(
   });
   try {
     const client = new GfsClient(host.clientEnv(1), settingsFrom(config.options), bugsNamed(config.bugs));
-    await runOperation((done) => client.invoke({ f: 'create', key: FILE_PATH }, TIMEOUT, done));
-    await runOperation((done) => client.writeBytes(FILE_PATH, 0, bytes.subarray(0, 1), TIMEOUT, done));
+    await runOperation((done) => client.invoke({ f: 'create', key: FILE_PATH }, OPERATION_TIMEOUT_MS, done));
+    await runOperation((done) =>
+      client.writeBytes(FILE_PATH, 0, bytes.subarray(0, 1), OPERATION_TIMEOUT_MS, done),
+    );
     const writing = performance.now();
     for (let at = 0; at < bytes.length; at += REQUEST_BYTES) {
       await runOperation((done) =>
-        client.writeBytes(FILE_PATH, at, bytes.subarray(at, at + REQUEST_BYTES), TIMEOUT, done),
+        client.writeBytes(FILE_PATH, at, bytes.subarray(at, at + REQUEST_BYTES), OPERATION_TIMEOUT_MS, done),
       );
     }
     const write = rateSince(writing);
     const reading = performance.now();
-    const back: Uint8Array[] = [];
+    const readPieces: Uint8Array[] = [];
     for (let at = 0; at < bytes.length; at += REQUEST_BYTES) {
       await runOperation((done) =>
-        client.readBytes(FILE_PATH, at, REQUEST_BYTES, TIMEOUT, (completion, content) => {
-          back.push(content);
+        client.readBytes(FILE_PATH, at, REQUEST_BYTES, OPERATION_TIMEOUT_MS, (completion, content) => {
+          readPieces.push(content);
           done(completion);
         }),
       );
     }
     const read = rateSince(reading);
-    if (!bytes.equals(Buffer.concat(back))) throw new Error('what was read is not what was written');
+    if (!bytes.equals(Buffer.concat(readPieces))) throw new Error('what was read is not what was written');
     client.close();
     return { write, read };
   } finally {

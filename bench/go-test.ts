@@ -25,7 +25,7 @@ try {
     seeds: Number(seeds),
     jobs: 1,
     failFast: false,
-    known: new Set(),
+    knownSignatures: new Set(),
     maxUnknown: 0,
     signal,
     onRun() {},

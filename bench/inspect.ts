@@ -28,12 +28,12 @@ try {
   if (resultsFolder !== undefined) rmSync(resultsFolder, { recursive: true, force: true });
 }
 
-async function recordSimulatedRun(out: string): Promise<string> {
+async function recordSimulatedRun(outputFolder: string): Promise<string> {
   const set = ['onViolation=continue', 'workload.rate=1000/s', 'workload.keys=50'];
   const loaded = loadPlan(PLAN_PATH, { host: 'sim', seed: '1', time: '1020s', set }, await loadCatalogue());
   if ('problems' in loaded) throw new Error(loaded.problems[0]!.message);
   const { folder } = await runPlan(loaded.plan, {
-    out,
+    resultsFolder: outputFolder,
     signal: new AbortController().signal,
     onEvent: () => undefined,
     reproduce: () => [],
@@ -45,9 +45,9 @@ async function measureInspector(run: string): Promise<void> {
   const { history } = new RunFolder(run);
   console.log(`history              ${(statSync(history).size / 1e6).toFixed(0)} MB`);
   const firsts: number[] = [];
-  const bare: number[] = [];
+  const baselineTimes: number[] = [];
   for (let round = 0; round < ROUNDS; round++) {
-    bare.push(
+    baselineTimes.push(
       await elapsedMs(() =>
         waitForExit(new Terminal(process.execPath, [CLI_PATH, '--version'], TERMINAL_SIZE)),
       ),
@@ -58,7 +58,7 @@ async function measureInspector(run: string): Promise<void> {
     firsts.push(performance.now() - begin);
     await quitInspector(terminal);
   }
-  console.log(`faultline --version  ${formatLatencies(bare)}`);
+  console.log(`faultline --version  ${formatLatencies(baselineTimes)}`);
   console.log(`first screen         ${formatLatencies(firsts)}   goal: under 2,000 ms`);
 
   const begin = performance.now();
@@ -102,16 +102,16 @@ function inspect(run: string): Terminal {
   return new Terminal(process.execPath, [CLI_PATH, 'inspect', run], TERMINAL_SIZE);
 }
 
-/** Returns the latency in ms of each key press. The first moves the cursor to `from`, and each later one by `by`. */
+/** Returns the latency in ms of each key press. The first moves the cursor to `from`, and each later one by `delta`. */
 async function keyPressLatencies(
   terminal: Terminal,
   key: string,
-  by: number,
+  delta: number,
   from: number | undefined,
 ): Promise<readonly number[]> {
   const times: number[] = [];
-  let at = from ?? cursorPosition(terminal) + by;
-  for (let step = 0; step < KEY_PRESSES; step++, at += by) {
+  let at = from ?? cursorPosition(terminal) + delta;
+  for (let step = 0; step < KEY_PRESSES; step++, at += delta) {
     times.push(await elapsedMs(() => timeKeyPress(terminal, key, ` ${at.toLocaleString('en-US')} of`)));
   }
   return times;
@@ -128,12 +128,12 @@ async function timeKeyPress(terminal: Terminal, keys: string, shows: string | Re
 
 async function quitInspector(terminal: Terminal): Promise<void> {
   terminal.type('q');
-  await terminal.exited;
+  await terminal.whenExited;
   terminal.close();
 }
 
 async function waitForExit(terminal: Terminal): Promise<void> {
-  await terminal.exited;
+  await terminal.whenExited;
   terminal.close();
 }
 

@@ -38,9 +38,9 @@ for (const name of positionals) {
     campaigns.set(jobs, await pLimit(Number(jobs)).map(plans, runAndHash).finally(closeTracers));
   }
   for (const [index, plan] of plans.entries()) {
-    const alone = await runAndHash(plan);
+    const standaloneRun = await runAndHash(plan);
     for (const [jobs, folders] of campaigns)
-      compare(`${name}, seed ${plan.seed}, --jobs ${jobs}`, folders[index]!, alone);
+      compare(`${name}, seed ${plan.seed}, --jobs ${jobs}`, folders[index]!, standaloneRun);
   }
 }
 if (process.exitCode === undefined) rmSync(resultsFolder, { recursive: true });
@@ -60,23 +60,29 @@ async function plansOf(name: string): Promise<readonly Plan[]> {
   const campaign = await loadCampaign(name, options as ExploreCliOptions);
   if (campaign === undefined) process.exit(1);
   const seeds = Array.from({ length: Number(values.seeds) }, (_, index) => Number(seed) + index);
-  return seeds.map((each) => freshCandidate(campaign.space, each).plan);
+  return seeds.map((planSeed) => freshCandidate(campaign.space, planSeed).plan);
 }
 
 async function runAndHash(plan: Plan): Promise<string> {
   const { signal } = new AbortController();
-  return (await runPlan(plan, { out: resultsFolder, signal, onEvent: () => undefined, reproduce: () => [] }))
+  return (await runPlan(plan, { resultsFolder, signal, onEvent: () => undefined, reproduce: () => [] }))
     .folder;
 }
 
-function compare(label: string, together: string, alone: string): void {
-  const [first, second] = [together, alone].map((folder) => readFileSync(new RunFolder(folder).history));
-  const comparison = compareRuns(together, alone);
-  const summary = readSummary(together);
+function compare(label: string, campaignFolder: string, standaloneFolder: string): void {
+  const [first, second] = [campaignFolder, standaloneFolder].map((folder) =>
+    readFileSync(new RunFolder(folder).history),
+  );
+  const comparison = compareRuns(campaignFolder, standaloneFolder);
+  const summary = readSummary(campaignFolder);
   if (comparison?.isExact === true && first!.equals(second!) && summary?.end.kind === 'exited') {
-    const cpu = `${summary.cpuMs} ms of CPU time in the campaign, ${readSummary(alone)!.cpuMs} alone`;
+    const cpu = `${summary.cpuMs} ms of CPU time in the campaign, ${readSummary(standaloneFolder)!.cpuMs} alone`;
     return console.log(`${label}: identical, ${comparison.steps} steps, hash ${comparison.hash}; ${cpu}`);
   }
-  console.log(`${label}: DIFFERENT, see ${together} and ${alone}`, comparison?.difference, summary?.end);
+  console.log(
+    `${label}: DIFFERENT, see ${campaignFolder} and ${standaloneFolder}`,
+    comparison?.difference,
+    summary?.end,
+  );
   process.exitCode = 1;
 }

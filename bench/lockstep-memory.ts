@@ -45,10 +45,10 @@ console.log(`peak resident memory: ${peakByPart.map((peak) => Math.round(peak / 
 /** Returns the sum for a process and its descendants. One that has just ended counts as 0. */
 function residentKiB(pid: string): number {
   try {
-    const own = /^VmRSS:\s*(\d+)/m.exec(readFileSync(`/proc/${pid}/status`, 'utf8'))?.[1] ?? 0;
+    const ownKiB = /^VmRSS:\s*(\d+)/m.exec(readFileSync(`/proc/${pid}/status`, 'utf8'))?.[1] ?? 0;
     return readdirSync(`/proc/${pid}/task`)
       .flatMap((tid) => readFileSync(`/proc/${pid}/task/${tid}/children`, 'utf8').match(/\d+/g) ?? [])
-      .reduce((sum, child) => sum + residentKiB(child), Number(own));
+      .reduce((sum, child) => sum + residentKiB(child), Number(ownKiB));
   } catch {
     return 0;
   }

@@ -93,8 +93,8 @@ try {
   writeFileSync(join(cwd, 'etcd.yaml'), ETCD_PLAN);
   await execa('cc', ['-O2', '-pthread', '-x', 'c', '-', '-o', 'program'], { cwd, input: C_SOURCE });
   console.log(`median of ${values.rounds} | this checkout${CLI_PATHS.length > 1 ? ' | baseline' : ''}`);
-  for (const { name, args, formatCpu, skipsBaseline } of CASES.filter((each) =>
-    each.name.includes(values.only),
+  for (const { name, args, formatCpu, skipsBaseline } of CASES.filter((benchmarkCase) =>
+    benchmarkCase.name.includes(values.only),
   )) {
     const cells: string[] = [];
     for (const main of skipsBaseline ? CLI_PATHS.slice(0, 1) : CLI_PATHS)

@@ -59,7 +59,7 @@ async function measureFiles(
       if (round >= WARM_UP_ROUNDS) times[i]!.push(performance.now() - start);
     });
   }
-  const sum = times.reduce((before, some) => before + median(some), 0);
+  const sum = times.reduce((before, samples) => before + median(samples), 0);
   const valid = verdicts.filter((verdict) => verdict === 'valid').length;
   console.log(`${name.padEnd(12)} ${recordings.length} files, ${valid} valid: ${sum.toFixed(2)} ms`);
 }

@@ -21,7 +21,7 @@ import { makeText } from './mapreduce/text.ts';
 const INPUT_FILES = 16;
 const REDUCERS = 4;
 const SEQUENTIAL_SCRIPT = fileURLToPath(new URL('./mapreduce/sequential.js', import.meta.url));
-const TIMEOUT = 600_000;
+const OPERATION_TIMEOUT_MS = 600_000;
 
 const { values } = parseArgs({
   options: { mb: { type: 'string', default: '100' }, rounds: { type: 'string', default: '3' } },
@@ -75,7 +75,7 @@ async function runSequentially(input: string, names: readonly string[]): Promise
 
 async function runOnWorkers(directory: string, input: string, names: readonly string[]): Promise<TimedRun> {
   const { system } = await systems['mapreduce']!();
-  const config = { bugs: [], options: { ...defaultOptions(system), attemptTimeout: TIMEOUT } };
+  const config = { bugs: [], options: { ...defaultOptions(system), attemptTimeout: OPERATION_TIMEOUT_MS } };
   for (const worker of ['n2', 'n3']) {
     const data = join(directory, worker, 'data');
     mkdirSync(data, { recursive: true });
@@ -94,10 +94,14 @@ async function runOnWorkers(directory: string, input: string, names: readonly st
     const spec: Json = { kind: 'word-count', reducers: REDUCERS, files: [...names] };
     const begin = performance.now();
     const answer = await new Promise<Json>((resolve, reject) => {
-      client.invoke({ f: 'run', key: 'bench', value: spec }, TIMEOUT, ({ type, value = null, error }) => {
-        if (type === 'ok') resolve(value);
-        else reject(new Error(`the run ended as ${type}: ${error ?? ''}`));
-      });
+      client.invoke(
+        { f: 'run', key: 'bench', value: spec },
+        OPERATION_TIMEOUT_MS,
+        ({ type, value = null, error }) => {
+          if (type === 'ok') resolve(value);
+          else reject(new Error(`the run ended as ${type}: ${error ?? ''}`));
+        },
+      );
     });
     const ms = performance.now() - begin;
     const used = ['n2', 'n3'].map((worker) => processorTimeInDirectory(resolve(directory, worker)) ?? NaN);

@@ -63,7 +63,7 @@ async function picture(name: string, args: readonly string[], steps: readonly Sc
       }
       terminal.type(keys);
     }
-    await terminal.exited;
+    await terminal.whenExited;
   } finally {
     terminal.close();
   }
@@ -76,7 +76,7 @@ function recordCampaign(): string {
   const args = `explore ${plan} ${space} --seeds 120 --keep-going --no-steer`.split(' ');
   execaSync(process.execPath, [CLI_PATH, ...args, '--out', resultsFolder], { reject: false });
   const parent = join(resultsFolder, 'bug-stale-read');
-  const name = readdirSync(parent).find((each) => each.startsWith('explored-'))!;
+  const name = readdirSync(parent).find((entryName) => entryName.startsWith('explored-'))!;
   return join(parent, name);
 }
 

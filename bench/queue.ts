@@ -64,14 +64,14 @@ async function realSeeds(): Promise<readonly TimedOutcome[]> {
   const space = buildSpace(plans[0]!.plan, catalogue);
   const thread = seedThreads({ threads: 1, limit: 60_000, memory: THREAD_MEMORY_BYTES });
   const { signal } = new AbortController();
-  const timed: TimedOutcome[] = [];
+  const timedOutcomes: TimedOutcome[] = [];
   for (let seed = 0; seed < 2 * SAMPLE_COUNT; seed++) {
     const begin = performance.now();
     const outcome = await thread.run(planForVariation(space, drawVariation(space, seed), seed), signal);
-    timed.push({ ms: performance.now() - begin, outcome });
+    timedOutcomes.push({ ms: performance.now() - begin, outcome });
   }
   await thread.close();
-  return timed.slice(SAMPLE_COUNT);
+  return timedOutcomes.slice(SAMPLE_COUNT);
 }
 
 /** Returns stub threads for one worker, shared by all its campaigns. */

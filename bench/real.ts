@@ -24,9 +24,9 @@ const median = (values: readonly number[]): number => [...values].sort((a, b) =>
 const formatValues = (values: readonly number[], digits = 0): string =>
   values.map((one) => one.toFixed(digits)).join(', ');
 
-const [, , flag, given] = process.argv;
-if (flag === IN_SANDBOX_FLAG && given !== undefined) {
-  await measurePuts(given);
+const [, , flag, argument] = process.argv;
+if (flag === IN_SANDBOX_FLAG && argument !== undefined) {
+  await measurePuts(argument);
   process.exit();
 }
 mkdirSync('results', { recursive: true });
@@ -74,27 +74,30 @@ async function measureStartup(): Promise<void> {
 /** Runs in the sandbox. Alternates between the harness's load and the bare loop on the same cluster. */
 async function measurePuts(directory: string): Promise<void> {
   const nodes = ['n1', 'n2', 'n3'];
-  const needed = [directory, process.cwd(), process.execPath];
-  const host = await startProgramHost(new Namespaces({ nodes, identities: {}, needed, isShaped: false }), {
-    system,
-    nodes,
-    directory,
-    seed: 1,
-    options: config.options,
-    executable: undefined,
-    disks: diskPlanOf([]),
-    onEvent: ({ node, reason }) => console.error(node, reason),
-  });
-  const rates: { harness: number[]; bare: number[] } = { harness: [], bare: [] };
+  const neededPaths = [directory, process.cwd(), process.execPath];
+  const host = await startProgramHost(
+    new Namespaces({ nodes, identities: {}, neededPaths, isShaped: false }),
+    {
+      system,
+      nodes,
+      directory,
+      seed: 1,
+      options: config.options,
+      executable: undefined,
+      disks: diskPlanOf([]),
+      onEvent: ({ node, reason }) => console.error(node, reason),
+    },
+  );
+  const rates: { harness: number[]; baseline: number[] } = { harness: [], baseline: [] };
   const env = (seed: number): ClientEnv => host.clientEnv(seed);
   for (let round = 0; round < ROUNDS; round++) {
     rates.harness.push(await putsPerSecond(system, config, env, directory, DURATION_MS));
-    rates.bare.push(await measureBaselinePuts(env));
+    rates.baseline.push(await measureBaselinePuts(env));
   }
   await host.stop();
-  const ratios = rates.harness.map((rate, round) => rate / rates.bare[round]!);
+  const ratios = rates.harness.map((rate, round) => rate / rates.baseline[round]!);
   console.log(
-    `puts a second through the harness: ${formatValues(rates.harness)}; the same client in a bare loop: ${formatValues(rates.bare)}`,
+    `puts a second through the harness: ${formatValues(rates.harness)}; the same client in a bare loop: ${formatValues(rates.baseline)}`,
   );
   console.log(`  ratio ${median(ratios).toFixed(2)} (${formatValues(ratios, 2)}); goal: at least 0.9`);
 }

@@ -36,7 +36,7 @@ try {
   );
   if ('problems' in loaded) throw new Error(loaded.problems[0]!.message);
   const { folder: path, verdict } = await runPlan(loaded.plan, {
-    out: resultsFolder,
+    resultsFolder,
     signal: new AbortController().signal,
     onEvent: () => undefined,
     reproduce: () => [],

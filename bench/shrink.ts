@@ -27,7 +27,7 @@ interface Row {
   readonly size: PlanSize | undefined;
 }
 
-const { values, positionals: named } = parseArgs({
+const { values, positionals } = parseArgs({
   options: { budget: { type: 'string', default: '60s' }, system: { type: 'string', default: 'raft-kv' } },
   allowPositionals: true,
 });
@@ -39,7 +39,7 @@ const catalogue = await loadCatalogue();
 const rows: Row[] = [];
 for (const file of readdirSync(plansFolder).sort()) {
   const bug = basename(file, '.yaml');
-  if (named.length > 0 && !named.includes(bug)) continue;
+  if (positionals.length > 0 && !positionals.includes(bug)) continue;
   const row = await measureBug(bug, join(plansFolder, file), catalogue, budget.value);
   rows.push(row);
   process.stderr.write(`${bug}: ${row.cells.join(' · ')}\n`);
@@ -68,16 +68,16 @@ process.stdout.write(
 
 async function measureBug(bug: string, file: string, catalogue: Catalogue, budget: number): Promise<Row> {
   const begin = performance.now();
-  const found = await firstFailing(file, catalogue);
+  const found = await firstFailingRun(file, catalogue);
   if (found === undefined) return { bug, cells: [`none of ${MAX_SEEDS}`], size: undefined };
-  const took = performance.now() - begin;
+  const elapsedMs = performance.now() - begin;
   const shrunk = await shrinkRun(found.plan, { catalogue, budget });
   if (shrunk === undefined)
     return { bug, cells: [`${found.plan.seed}`, 'does not fail again'], size: undefined };
-  const [before, size] = [sizeOf(found), sizeOf(shrunk.smallest)];
+  const [before, size] = [sizeOf(found), sizeOf(shrunk.smallestRun)];
   const cells = [
     found.plan.seed,
-    seconds(took),
+    seconds(elapsedMs),
     `${before.ops} ops, ${before.faults} faults`,
     size.nodes,
     size.clients,
@@ -85,14 +85,14 @@ async function measureBug(bug: string, file: string, catalogue: Catalogue, budge
     size.faults,
     size.ops,
     `${Math.round(size.time)} ms`,
-    shrunk.tried,
-    `${seconds(shrunk.elapsed)}${shrunk.minimal ? '' : ', not done'}`,
+    shrunk.attemptCount,
+    `${seconds(shrunk.elapsedMs)}${shrunk.isMinimal ? '' : ', not done'}`,
     violationText(shrunk.violation),
   ];
   return { bug, cells: cells.map(String), size };
 }
 
-async function firstFailing(file: string, catalogue: Catalogue): Promise<FailingRun | undefined> {
+async function firstFailingRun(file: string, catalogue: Catalogue): Promise<FailingRun | undefined> {
   for (let seed = 1; seed <= MAX_SEEDS; seed++) {
     const loaded = loadPlan(file, { host: 'sim', seed }, catalogue);
     if ('problems' in loaded) throw new Error(formatProblems(loaded.problems));

@@ -22,8 +22,8 @@ const { values } = parseArgs({
 });
 const printFigure = (name: string, figure: string, goal = ''): void =>
   console.log(`${name.padEnd(44)} ${figure.padEnd(40)} ${goal}`.trimEnd());
-const sorted = (numbers: readonly number[]): number[] => [...numbers].sort((a, b) => a - b);
-const median = (numbers: readonly number[]): number => sorted(numbers)[numbers.length >> 1]!;
+const sortAscending = (numbers: readonly number[]): number[] => [...numbers].sort((a, b) => a - b);
+const median = (numbers: readonly number[]): number => sortAscending(numbers)[numbers.length >> 1]!;
 
 if (values.serve) {
   await serveSeeds(values.beside);
@@ -68,7 +68,7 @@ printFigure(
 );
 printFigure(
   '  of the seeds, least and most',
-  sorted(measuredSeeds.map(({ speed }) => Math.round(speed)))
+  sortAscending(measuredSeeds.map(({ speed }) => Math.round(speed)))
     .filter((_, i, all) => i === 0 || i === all.length - 1)
     .join(' – '),
 );
@@ -92,21 +92,21 @@ interface SeedMeasurement {
 }
 
 async function measureSeeds(count: number, first: number): Promise<SeedMeasurement[]> {
-  const measured: SeedMeasurement[] = [];
+  const seedMeasurements: SeedMeasurement[] = [];
   for (let seed = first; seed < first + count; seed++) {
     const begin = performance.now();
     const used = process.cpuUsage();
     const { virtual, events, verdict } = await seeds.run(seed);
     const wall = performance.now() - begin;
     const { user, system } = process.cpuUsage(used);
-    measured.push({
+    seedMeasurements.push({
       speed: virtual / wall,
       cpu: virtual / ((user + system) / 1000),
       events: (events * 1000) / wall,
       verdict,
     });
   }
-  return measured;
+  return seedMeasurements;
 }
 
 /** Measures the heap in MB after each tenth of the seeds, following a garbage collection if `gc` is exposed. */

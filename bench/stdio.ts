@@ -52,9 +52,9 @@ async function measureThroughput(isRecorded: boolean): Promise<void> {
     const { user, system } = process.cpuUsage(cpu);
     const [messages, seconds] = [carried() - before, (performance.now() - begin) / 1000];
     const share = (user + system) / 1e6 / seconds;
-    const each = (user + system) / messages;
+    const cpuPerMessage = (user + system) / messages;
     console.log(
-      `${isRecorded ? 'carried and recorded' : 'carried'.padEnd(20)}  ${Math.round(messages / seconds).toLocaleString('en')} messages a second with ${(100 * share).toFixed(0)} % of a core: ${each.toFixed(2)} µs each, ${(each * 5).toFixed(0)} % at 50,000 a second`,
+      `${isRecorded ? 'carried and recorded' : 'carried'.padEnd(20)}  ${Math.round(messages / seconds).toLocaleString('en')} messages a second with ${(100 * share).toFixed(0)} % of a core: ${cpuPerMessage.toFixed(2)} µs each, ${(cpuPerMessage * 5).toFixed(0)} % at 50,000 a second`,
     );
   } finally {
     await host.stop();

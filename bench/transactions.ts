@@ -76,22 +76,22 @@ const { values } = parseArgs({ options: { only: { type: 'string' }, pieces: { ty
 if (values.pieces === undefined) await measureAll(values.only ?? '');
 else console.log(JSON.stringify(measureCheck(values.pieces)));
 
-async function measureAll(only: string): Promise<void> {
+async function measureAll(nameFilter: string): Promise<void> {
   const folder = mkdtempSync(join(tmpdir(), 'bench-transactions-'));
   try {
     const file = join(folder, 'pieces');
     for (const { name, goal, ...traffic } of cases) {
-      if (!name.includes(only)) continue;
+      if (!name.includes(nameFilter)) continue;
       writeInBatches(file, simulate(traffic), (ops) => `${JSON.stringify(ops)}\n`);
       const program = [`--max-old-space-size=${HEAP_MB}`, '--expose-gc', fileURLToPath(import.meta.url)];
       const { stdout } = await execa(process.execPath, [...program, '--pieces', file]);
       const { verdict, seconds, megabytes } = JSON.parse(stdout) as Measurement;
-      const wanted =
+      const goalText =
         goal === undefined ? '' : `goal ${goal[0]} s${goal[1] < Infinity ? `, ${goal[1]} MB` : ''}`;
-      printFigure(name, `${seconds.toFixed(2)} s, ${megabytes.toFixed(0)} MB, ${verdict}`, wanted);
+      printFigure(name, `${seconds.toFixed(2)} s, ${megabytes.toFixed(0)} MB, ${verdict}`, goalText);
     }
-    await measureRegisterFiles(folder, only);
-    if ('a file of a million'.includes(only)) await measureFiles(folder);
+    await measureRegisterFiles(folder, nameFilter);
+    if ('a file of a million'.includes(nameFilter)) await measureFiles(folder);
   } finally {
     rmSync(folder, { recursive: true, force: true });
   }
@@ -122,7 +122,7 @@ function measureCheck(file: string): Measurement {
     const megabytes = ((readResidentMemory('self', 'VmHWM') ?? 0) - before) / 1e6;
     return { verdict, seconds, megabytes };
   });
-  const best = rounds.reduce((least, one) => (one.seconds < least.seconds ? one : least));
+  const best = rounds.reduce((fastest, one) => (one.seconds < fastest.seconds ? one : fastest));
   return { ...best, megabytes: Math.max(...rounds.map(({ megabytes }) => megabytes)) };
 }
 
@@ -134,7 +134,7 @@ function secondsSince(start: NodeJS.CpuUsage): number {
 async function measureFiles(folder: string): Promise<void> {
   const ops = simulate({ transactions: 1e6, objectType: 'lists', ...STRICT_SERIALIZABLE });
   writeHistory(join(folder, 'history.jsonl'), ops);
-  writeInBatches(join(folder, 'history.edn'), ops, (some) => some.map(formatEdnOp).join(''));
+  writeInBatches(join(folder, 'history.edn'), ops, (batch) => batch.map(formatEdnOp).join(''));
   for (const name of ['history.jsonl', 'history.edn']) {
     const { verdict, cpuMs, peakBytes } = await runCheckCommand(
       join(folder, name),
@@ -154,7 +154,7 @@ interface RegisterFile extends WorkloadSize {
   readonly hasFork?: boolean;
 }
 
-async function measureRegisterFiles(folder: string, only: string): Promise<void> {
+async function measureRegisterFiles(folder: string, nameFilter: string): Promise<void> {
   const file = join(folder, 'registers.jsonl');
   const research = { level: 'session-snapshot-isolation', isBySession: true };
   const files: readonly RegisterFile[] = [
@@ -165,11 +165,11 @@ async function measureRegisterFiles(folder: string, only: string): Promise<void>
   ];
   for (const { level, isBySession, hasFork, ...traffic } of files) {
     const name = `register file, ${traffic.transactions}${hasFork ? ' with a long fork' : ''}, ${level}`;
-    if (!name.includes(only)) continue;
+    if (!name.includes(nameFilter)) continue;
     const ops = snapshotHistory(traffic);
     const listed = isBySession ? ops.toSorted((a, b) => Number(a.process) - Number(b.process)) : ops;
-    writeInBatches(file, hasFork ? [...listed, ...longFork(traffic)] : listed, (some) =>
-      some.map((op) => `${JSON.stringify(op)}\n`).join(''),
+    writeInBatches(file, hasFork ? [...listed, ...longFork(traffic)] : listed, (batch) =>
+      batch.map((op) => `${JSON.stringify(op)}\n`).join(''),
     );
     const { verdict, ms, cpuMs, peakBytes } = await runCheckCommand(file, '--level', level);
     const time = `${(ms / 1000).toFixed(1)} s, CPU ${(cpuMs / 1000).toFixed(1)} s`;

@@ -27,11 +27,18 @@ export function resultForBreaches(checker: string, breaches: readonly RuleViolat
   for (const breach of sorted) if (!earliest.has(breach.kind)) earliest.set(breach.kind, breach);
   const otherKinds = [...earliest.values()].slice(1);
   const details: BreachDetails = { breaches: toTruncatedList(sorted, (breach) => breach), otherKinds };
-  const more = sorted.length > 1 ? `, and ${sorted.length - 1} more` : '';
-  const also = otherKinds.length > 0 ? ` (also ${otherKinds.map((other) => other.kind).join(', ')})` : '';
+  const moreSuffix = sorted.length > 1 ? `, and ${sorted.length - 1} more` : '';
+  const otherKindsSuffix =
+    otherKinds.length > 0 ? ` (also ${otherKinds.map((other) => other.kind).join(', ')})` : '';
   const anomalies = [...earliest.values()].map((one) => ({
     kind: one.kind,
     summary: `${one.kind}: ${one.what}`,
   }));
-  return { checker, verdict: 'invalid', summary: `${kind}: ${what}${more}${also}`, anomalies, details };
+  return {
+    checker,
+    verdict: 'invalid',
+    summary: `${kind}: ${what}${moreSuffix}${otherKindsSuffix}`,
+    anomalies,
+    details,
+  };
 }

@@ -45,7 +45,7 @@ export class Budget {
   }
 
   /** The work that remains. */
-  get remaining(): number {
+  get remainingWork(): number {
     return this.#remainingWork;
   }
 

@@ -10,8 +10,8 @@ export class FunctionNameMap<T> {
   readonly #values: T[] = [];
   readonly #create: (f: string) => T;
 
-  constructor(make: (f: string) => T) {
-    this.#create = make;
+  constructor(create: (f: string) => T) {
+    this.#create = create;
   }
 
   /** Returns the value for the function name `f`, creating the value on first use. */

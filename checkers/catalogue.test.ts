@@ -72,7 +72,7 @@ function withoutUndefined<T extends object>(object: T): T {
   return Object.fromEntries(Object.entries(object).filter(([, value]) => value !== undefined)) as T;
 }
 
-describe.each<CheckerName>([...CHECKER_NAMES])('%s', (name) => {
+describe.each<CheckerName>([...CHECKER_NAMES])('the checker %s', (name) => {
   const entry = checkersByName[name];
 
   test('each checker reports its own name in its result', async () => {

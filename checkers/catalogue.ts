@@ -15,7 +15,7 @@ import { DRAWS_FUNCTIONS, Draws } from './objects/draws.ts';
 import { LeaseChecker, type LeaseOptions } from './leases/lease.ts';
 import { LEASE_FUNCTIONS } from './leases/leases.ts';
 import { Linearizable, type LinearizableOptions } from './linearizable/linearizable.ts';
-import { LongLinearizable, type LongOptions } from './linearizable/long/long-linearizable.ts';
+import { LongLinearizable, type LongHistoryOptions } from './linearizable/long/long-linearizable.ts';
 import { Answers } from './run/answers.ts';
 import { LogPattern, PANIC_PATTERN, type LogPatternOptions } from './run/log-pattern.ts';
 import { Logs, LOGS_FUNCTIONS } from './objects/logs.ts';
@@ -33,11 +33,11 @@ import type { Checker, CheckResult } from './types.ts';
 import { withModelAudit } from './user-model/audit.ts';
 import { WorkloadCheck, type HistoryCheck } from './workload-check.ts';
 import { withDurableAfter, type DurableAfterOptions } from './objects/durable-after.ts';
-import { WellFormed } from './well-formed.ts';
+import { WellFormednessGuard } from './well-formed.ts';
 import { UNIQUE_IDS_FUNCTIONS, uniqueIds } from './objects/unique-ids.ts';
 
 /** The options of all checkers. Each checker uses a subset. */
-export interface MakeOptions
+export interface CheckerOptions
   extends
     SetFullOptions,
     DurableAfterOptions,
@@ -60,7 +60,7 @@ export interface MakeOptions
   /** Callback of the `transactions` check; see `TransactionOptions.onDecided`. */
   readonly onDecided?: ((result: CheckResult) => void) | undefined;
   /** Makes `linearizable` work in segments, in bounded memory. */
-  readonly long?: LongOptions | undefined;
+  readonly segmentation?: LongHistoryOptions | undefined;
 }
 
 export interface CatalogueEntry {
@@ -78,7 +78,7 @@ export interface CatalogueEntry {
    * reads of one object, once no replica is allowed to lag.
    */
   readonly finalReadRepeats?: { readonly after: number; readonly times: number };
-  make(options: MakeOptions): Checker;
+  make(options: CheckerOptions): Checker;
 }
 
 const catalogue = {
@@ -87,10 +87,10 @@ const catalogue = {
     anomaly: 'no order explains it',
     summary: 'the operations on each key have an order that respects real time and the model',
     functions: undefined,
-    make: ({ model, long, ...options }) =>
-      long === undefined
+    make: ({ model, segmentation, ...options }) =>
+      segmentation === undefined
         ? withModelAudit('linearizable', model, new Linearizable(requireModel(model), options))
-        : new LongLinearizable(requireModel(model), options, long),
+        : new LongLinearizable(requireModel(model), options, segmentation),
   },
   sequential: {
     name: 'sequential',
@@ -156,14 +156,15 @@ const catalogue = {
     summary: 'the final read of every node equals the sum of all additions',
     functions: COUNTER_FUNCTIONS,
     importedFunctions: ['inc', 'dec'],
-    make: ({ modelOptions }) => new WellFormed('final-sum', new FinalSum(initialInteger(modelOptions))),
+    make: ({ modelOptions }) =>
+      new WellFormednessGuard('final-sum', new FinalSum(initialInteger(modelOptions))),
   },
   logs: {
     name: 'logs',
     summary: 'each message keeps its offset, and polls skip no message',
     functions: LOGS_FUNCTIONS,
     importedFunctions: JEPSEN_LOGS_FUNCTIONS,
-    make: () => new WellFormed('logs', new JepsenLogs(new Logs())),
+    make: () => new WellFormednessGuard('logs', new JepsenLogs(new Logs())),
   },
   'unique-ids': {
     name: 'unique-ids',
@@ -210,7 +211,7 @@ const catalogue = {
     anomaly: 'lost append',
     summary: 'every acknowledged append of a transaction is in the final reads',
     functions: ['txn', 'transaction'],
-    make: () => new WellFormed('durability', new Durability()),
+    make: () => new WellFormednessGuard('durability', new Durability()),
   },
   invariants: {
     name: 'invariants',
@@ -242,20 +243,20 @@ const catalogue = {
     name: 'watch',
     summary: 'each change stream delivers every change once, in order and at the position its writer got',
     functions: WATCH_FUNCTIONS,
-    make: (options) => new WellFormed('watch', new Watch(options)),
+    make: (options) => new WellFormednessGuard('watch', new Watch(options)),
   },
   lease: {
     name: 'lease',
     summary: 'no lock changes hands before its lease can have ended, and tokens rise',
     functions: LEASE_FUNCTIONS,
-    make: (options) => new WellFormed('lease', new LeaseChecker(options)),
+    make: (options) => new WellFormednessGuard('lease', new LeaseChecker(options)),
   },
   answers: {
     name: 'answers',
     anomaly: 'malformed answer',
     summary: 'each response follows the protocol, and every operation type succeeds at least once',
     functions: 'any',
-    make: () => new WellFormed('answers', new Answers()),
+    make: () => new WellFormednessGuard('answers', new Answers()),
   },
   'log-pattern': {
     name: 'log-pattern',
@@ -267,7 +268,7 @@ const catalogue = {
     name: 'workload',
     summary: 'the history passes the `check` function of the workload module',
     functions: 'any',
-    make: ({ check }) => new WellFormed('workload', new WorkloadCheck(check)),
+    make: ({ check }) => new WellFormednessGuard('workload', new WorkloadCheck(check)),
   },
 } satisfies { readonly [name: string]: CatalogueEntry };
 
@@ -286,6 +287,8 @@ function requireModel(model: Model | undefined): Model {
 
 /** Returns the functions of a workload that the checker does not support. */
 export function unsupportedFunctions(name: CheckerName, functions: readonly string[]): readonly string[] {
-  const known = checkersByName[name].functions;
-  return known === undefined || known === 'any' ? [] : functions.filter((f) => !known.includes(f));
+  const knownFunctions = checkersByName[name].functions;
+  return knownFunctions === undefined || knownFunctions === 'any'
+    ? []
+    : functions.filter((f) => !knownFunctions.includes(f));
 }

@@ -40,7 +40,7 @@ export class CheckerSet {
   }
 
   push(op: Op): void {
-    if (++this.#ops % OPS_PER_LIMIT_CHECK === 0) this.#exceededBudget ??= this.#limitWatch?.exceeded();
+    if (++this.#ops % OPS_PER_LIMIT_CHECK === 0) this.#exceededBudget ??= this.#limitWatch?.exceededLimit();
     if (this.#exceededBudget !== undefined) return;
     const running = this.#activeCheckers;
     for (let at = 0; at < running.length; at++) {

@@ -29,14 +29,14 @@ export class LimitWatch {
   }
 
   /** Returns the error for a limit that is exceeded. */
-  exceeded(): OutOfBudget | undefined {
+  exceededLimit(): OutOfBudget | undefined {
     if (performance.now() > this.#deadline) return new OutOfBudget('time');
     if (this.#memory === Infinity || bytesInUse() - this.#baseline <= this.#threshold) return undefined;
     setFlagsFromString('--expose-gc');
     (runInNewContext('gc') as () => void)();
-    const held = bytesInUse() - this.#baseline;
-    this.#threshold = Math.max(this.#memory, held + this.#memory / 10);
-    return held > this.#memory ? new OutOfBudget('memory') : undefined;
+    const usedBytes = bytesInUse() - this.#baseline;
+    this.#threshold = Math.max(this.#memory, usedBytes + this.#memory / 10);
+    return usedBytes > this.#memory ? new OutOfBudget('memory') : undefined;
   }
 
   /** Runs synchronous code, and terminates it at the deadline by throwing `OutOfBudget`. */

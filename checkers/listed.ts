@@ -6,13 +6,13 @@ import type { Json } from '../history/op.ts';
 
 export type TruncatedList<T extends Json> = { readonly count: number; readonly first: readonly T[] };
 
-const MAX_LISTED = 32;
+const MAX_LISTED_ITEMS = 32;
 
 export function toTruncatedList<T, Shown extends Json>(
   items: readonly T[],
   show: (item: T) => Shown,
 ): TruncatedList<Shown> {
-  return { count: items.length, first: items.slice(0, MAX_LISTED).map(show) };
+  return { count: items.length, first: items.slice(0, MAX_LISTED_ITEMS).map(show) };
 }
 
 /** Formats a count with its noun: `1 lost element`, `3 lost elements`. */

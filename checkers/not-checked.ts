@@ -4,8 +4,8 @@ import type { Checker, CheckResult } from './types.ts';
 export class NotChecked implements Checker {
   readonly #result: CheckResult;
 
-  constructor(checker: string, why: string) {
-    this.#result = { checker, verdict: 'unknown', summary: why, details: null };
+  constructor(checker: string, reason: string) {
+    this.#result = { checker, verdict: 'unknown', summary: reason, details: null };
   }
 
   push(): void {}

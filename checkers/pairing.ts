@@ -41,7 +41,7 @@ export class Pairing {
   }
 
   /** Invocations that have not completed, in the order of their processes. */
-  *open(): Generator<Op> {
+  *pendingInvocations(): Generator<Op> {
     for (const open of this.#processes.values()) if (open !== ENDED_PROCESS) yield open;
   }
 

@@ -3,7 +3,7 @@ import type { Op } from '../history/op.ts';
 import { MalformedHistoryError, Pairing } from './pairing.ts';
 import type { Checker, CheckResult } from './types.ts';
 
-export class WellFormed implements Checker {
+export class WellFormednessGuard implements Checker {
   readonly #name: string;
   readonly #checker: Checker;
   readonly #pairing = new Pairing();

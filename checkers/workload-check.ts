@@ -93,14 +93,14 @@ function resultOf(returned: unknown): CheckResult {
     details = null,
   } = (returned ?? {}) as Partial<HistoryCheckResult>;
   if (verdict === undefined || !VERDICTS.includes(verdict) || typeof summary !== 'string') {
-    const shown = inspect(returned, {
+    const resultText = inspect(returned, {
       depth: 0,
       breakLength: Infinity,
       maxArrayLength: 3,
       maxStringLength: 80,
     });
     return unknownResult(
-      `the workload's check() returned ${shown}; expected { verdict: 'valid' | 'invalid' | 'unknown', summary }`,
+      `the workload's check() returned ${resultText}; expected { verdict: 'valid' | 'invalid' | 'unknown', summary }`,
     );
   }
   const cited = Array.isArray(operations) ? (operations as readonly (CheckedOperation | undefined)[]) : [];

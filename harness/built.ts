@@ -14,17 +14,17 @@ const packageRoot = new URL(import.meta.url.endsWith('.js') ? '../../' : '../', 
 const distFolder = new URL('dist/', packageRoot);
 
 /**
- * `name` is a module's path relative to the folder of `beside`, which is the caller's `import.meta.url`. Write it as a
+ * `name` is a module's path relative to the folder of `importerUrl`, which is the caller's `import.meta.url`. Write it as a
  * string literal: the build finds the entry points of the bundle by these calls.
  */
-export function builtModule(beside: string, name: string): URL {
-  return bundledFile(`${name.split('/').at(-1)}.js`) ?? compiledFile(beside, `${name}.js`);
+export function builtModule(importerUrl: string, name: string): URL {
+  return bundledFile(`${name.split('/').at(-1)}.js`) ?? compiledFile(importerUrl, `${name}.js`);
 }
 
 /** Locates a file as the compiler wrote it. It must be listed under `files` in `package.json`. */
-export function compiledFile(beside: string, path: string): URL {
-  if (beside.endsWith('.js')) return new URL(`./${path}`, beside);
-  return new URL(`./${path}`, new URL(beside.slice(packageRoot.href.length), distFolder));
+export function compiledFile(importerUrl: string, path: string): URL {
+  if (importerUrl.endsWith('.js')) return new URL(`./${path}`, importerUrl);
+  return new URL(`./${path}`, new URL(importerUrl.slice(packageRoot.href.length), distFolder));
 }
 
 /** Returns the folder of the code that child processes and worker threads run. */
@@ -35,10 +35,10 @@ export function codeFolder(): string {
 /** Returns the file if it exists and is no older than any `.tsbuildinfo`. Published packages lack those files. */
 function bundledFile(name: string): URL | undefined {
   const file = new URL(`bundled/${name}`, distFolder);
-  const made = modificationTime(file);
-  if (made === undefined) return undefined;
+  const modifiedAt = modificationTime(file);
+  if (modifiedAt === undefined) return undefined;
   const records = ['.tsbuildinfo', '../checkers/porcupine/dist/.tsbuildinfo'];
-  return records.every((record) => made >= (modificationTime(new URL(record, distFolder)) ?? 0))
+  return records.every((record) => modifiedAt >= (modificationTime(new URL(record, distFolder)) ?? 0))
     ? file
     : undefined;
 }

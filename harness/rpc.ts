@@ -44,7 +44,7 @@ export function connect<Remote extends Api, Local extends Api = Api>(
   channel: Channel,
   local: Local,
 ): Peer<Remote> {
-  let closed: Error | undefined;
+  let closedError: Error | undefined;
   const rpc = createBirpc<Record<string, (...args: unknown[]) => unknown>, object, false>(handlersOf(local), {
     post: (message: object) => postToChannel(channel, message),
     on: (listener) => void channel.on('message', listener),
@@ -57,12 +57,12 @@ export function connect<Remote extends Api, Local extends Api = Api>(
       try {
         return (await rpc.$call(name, ...args)) as never;
       } catch (error) {
-        throw error instanceof Error ? (closed ?? error) : errorFrom(error as SerializedError);
+        throw error instanceof Error ? (closedError ?? error) : errorFrom(error as SerializedError);
       }
     },
-    emit: (name, ...args) => (closed === undefined ? rpc.$callEvent(name, ...args) : Promise.resolve()),
+    emit: (name, ...args) => (closedError === undefined ? rpc.$callEvent(name, ...args) : Promise.resolve()),
     close(error) {
-      closed ??= error;
+      closedError ??= error;
       rpc.$close();
     },
   };

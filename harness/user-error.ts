@@ -35,8 +35,8 @@ interface Frame {
 
 /** Returns the calls in Faultline and in the user's code, innermost first. */
 function framesOf({ stack = '' }: Error): readonly Frame[] {
-  return [...stack.matchAll(STACK_FRAME)].flatMap(([, where = '', line = '']) => {
-    const file = where.startsWith('file:') ? fileURLToPath(where) : where;
+  return [...stack.matchAll(STACK_FRAME)].flatMap(([, location = '', line = '']) => {
+    const file = location.startsWith('file:') ? fileURLToPath(location) : location;
     const isOwn = file.startsWith(OWN_CODE);
     return LIBRARY_PATH.test(file) || (!isOwn && PACKAGE_PATH.test(file)) ? [] : [{ file, line, isOwn }];
   });

@@ -88,10 +88,10 @@ function* readPiecesAt(fd: number): Generator<Buffer> {
 }
 
 async function* gunzipChunks(fd: number, file: string, onCut: () => void): AsyncGenerator<Buffer> {
-  let given = 0;
+  let yieldedBytes = 0;
   try {
     for await (const chunk of gunzip(fd)) {
-      given += chunk.length;
+      yieldedBytes += chunk.length;
       yield chunk;
     }
   } catch (error) {
@@ -100,8 +100,8 @@ async function* gunzipChunks(fd: number, file: string, onCut: () => void): Async
       throw new HistoryFormatError(file, 1, 1, `the gzip data is damaged: ${error.message}`);
     // The file is truncated. Decompress again with a sync flush to get the output that zlib held back.
     for await (const chunk of gunzip(fd, zlib().constants.Z_SYNC_FLUSH)) {
-      if (given < chunk.length) yield chunk.subarray(given);
-      given = Math.max(0, given - chunk.length);
+      if (yieldedBytes < chunk.length) yield chunk.subarray(yieldedBytes);
+      yieldedBytes = Math.max(0, yieldedBytes - chunk.length);
     }
     onCut();
   }

@@ -9,7 +9,8 @@ export function entriesOf(
 ): readonly (readonly [key: Json, value: Json])[] | undefined {
   if (!isObject(value)) return undefined;
   const pairs = unwrapTag(value, '#map');
-  if (isList(pairs)) return pairs.filter(isList).map(([key = null, held = null]) => [key, held]);
+  if (isList(pairs))
+    return pairs.filter(isList).map(([key = null, memberValue = null]) => [key, memberValue]);
   const entries = Object.entries(value);
   return entries.length === 1 && entries[0]![0].startsWith('#') ? undefined : entries;
 }

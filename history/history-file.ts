@@ -26,8 +26,8 @@ export class HistoryFile {
   readonly #path: string;
   readonly #compressionThreshold: number;
   #output: OpenFile;
-  /** The compressed copy while it catches up; `copied` counts plain bytes. */
-  #compressedCopy: (OpenFile & { copied: number }) | undefined;
+  /** The compressed copy while it catches up; `copiedBytes` counts plain bytes. */
+  #compressedCopy: (OpenFile & { copiedBytes: number }) | undefined;
   #isCompressed = false;
 
   /** Creates `path`, which must not exist. Every method throws the system's errors. */
@@ -66,28 +66,28 @@ export class HistoryFile {
 
   /** Compresses at least `bytes` of the backlog. */
   #compressBacklog(bytes: number): void {
-    const plain = this.#output;
+    const uncompressedFile = this.#output;
     const draft = (this.#compressedCopy ??= {
       fd: openSync(`${this.#path}.gz.draft`, 'w'),
       size: 0,
-      copied: 0,
+      copiedBytes: 0,
     });
     const piece = Buffer.allocUnsafe(PIECE_BYTES);
-    for (const end = Math.min(plain.size, draft.copied + bytes); draft.copied < end;) {
-      const read = readSync(plain.fd, piece, 0, piece.length, draft.copied);
+    for (const end = Math.min(uncompressedFile.size, draft.copiedBytes + bytes); draft.copiedBytes < end;) {
+      const read = readSync(uncompressedFile.fd, piece, 0, piece.length, draft.copiedBytes);
       if (read === 0) throw new Error('the file was truncated by another program');
       // A block ends with a whole line, unless the line is longer than a piece.
       const length = piece.lastIndexOf('\n', read - 1) + 1 || read;
       write(draft, toBlock(piece.subarray(0, length)));
-      draft.copied += length;
+      draft.copiedBytes += length;
     }
-    if (draft.copied < plain.size) return;
+    if (draft.copiedBytes < uncompressedFile.size) return;
     fsyncSync(draft.fd);
     renameSync(`${this.#path}.gz.draft`, `${this.#path}.gz`);
     this.#output = draft;
     this.#compressedCopy = undefined;
     this.#isCompressed = true;
-    closeSync(plain.fd);
+    closeSync(uncompressedFile.fd);
     rmSync(this.#path);
   }
 }

@@ -34,13 +34,13 @@ function writeHistory(times: readonly number[]): Op[] {
   return ops;
 }
 
-describe('what is written is read back', () => {
+describe('writing and reading a history', () => {
   test('written ops are read back unchanged, for any values', () => {
     const ops = writeHistory([1, 2, 3, 4]);
     expect([...readHistory(file)]).toEqual(ops);
   });
 
-  test('a clock that steps back does not reorder ops', () => {
+  test('the history writer keeps ops in order when the clock steps back', () => {
     writeHistory([10, 5, 20, 19]);
     expect([...readHistory(file)].map((op) => op.time)).toEqual([10, 10, 20, 20]);
   });
@@ -52,7 +52,7 @@ describe('what is written is read back', () => {
     writer.close();
   });
 
-  test('an existing history is never overwritten', () => {
+  test('the history writer never overwrites an existing history', () => {
     writeFileSync(file, 'precious');
     expect(() => new HistoryWriter(file, () => 0, rethrow)).toThrow(/EEXIST/);
     expect(readFileSync(file, 'utf8')).toBe('precious');
@@ -81,31 +81,39 @@ describe('a history of a killed harness', () => {
       const bytes = readFileSync(file);
       for (let size = bytes.length; size >= 0; size--) {
         truncateSync(file, size);
-        const torn: TornLine[] = [];
-        const read = [...readHistory(file, (line) => torn.push(line))];
+        const tornLines: TornLine[] = [];
+        const read = [...readHistory(file, (line) => tornLines.push(line))];
         expect(read).toEqual(ops.slice(0, read.length));
-        const whole = bytes.subarray(0, size).toString('latin1').split('\n').length - 1;
+        const completeLineCount = bytes.subarray(0, size).toString('latin1').split('\n').length - 1;
         // A last line that lacks only its newline counts as complete.
-        expect(read.length === whole || (read.length === whole + 1 && torn.length === 0)).toBe(true);
-        if (size > 0 && read.length === whole && bytes[size - 1] !== 10) expect(torn).toHaveLength(1);
+        expect(
+          read.length === completeLineCount ||
+            (read.length === completeLineCount + 1 && tornLines.length === 0),
+        ).toBe(true);
+        if (size > 0 && read.length === completeLineCount && bytes[size - 1] !== 10)
+          expect(tornLines).toHaveLength(1);
       }
     },
   );
 });
 
 describe('a malformed history is rejected with its location', () => {
-  const good = '{"index":0,"time":1,"process":0,"type":"invoke","f":"get","key":"x"}';
+  const validLine = '{"index":0,"time":1,"process":0,"type":"invoke","f":"get","key":"x"}';
   const table: [name: string, text: string, message: RegExp][] = [
-    ['not JSON', `${good}\n{"index":1,,}\n`, /history\.jsonl:2:12: expected a name in quotes, but found ,/],
+    [
+      'not JSON',
+      `${validLine}\n{"index":1,,}\n`,
+      /history\.jsonl:2:12: expected a name in quotes, but found ,/,
+    ],
     ['a list', `[]\n`, /:1:1: expected an op: a JSON object/],
     [
       'an index left out',
-      `${good}\n${good.replace('"index":0', '"index":2')}\n`,
+      `${validLine}\n${validLine.replace('"index":0', '"index":2')}\n`,
       /:2:1: expected "index": 1.*found 2/,
     ],
     [
-      'time backwards',
-      `${good}\n${good.replace('0,"time":1', '1,"time":0')}\n`,
+      'a time that decreases',
+      `${validLine}\n${validLine.replace('0,"time":1', '1,"time":0')}\n`,
       /:2:1: time runs backwards: 0 after 1/,
     ],
     ['no process', `{"index":0,"time":1,"type":"ok","f":"x"}\n`, /expected "process"/],
@@ -116,7 +124,7 @@ describe('a malformed history is rejected with its location', () => {
     ],
     ['no function', `{"index":0,"time":1,"process":1,"type":"ok"}\n`, /expected "f"/],
     [
-      'a key that is no text',
+      'a key that is not a string',
       `{"index":0,"time":1,"process":1,"type":"ok","f":"x","key":7}\n`,
       /expected "key": a string, but found 7/,
     ],

@@ -6,7 +6,7 @@ import { isList, isObject, unwrapTag } from './json.ts';
 import type { Json } from './op.ts';
 
 const INTEGER_PATTERN = /^-?\d+$/;
-const NUMBER = /^-?\d+(\.\d+)?([eE][+-]?\d+)?$/;
+const NUMBER_PATTERN = /^-?\d+(\.\d+)?([eE][+-]?\d+)?$/;
 
 /** Returns the value of an integer of any width, or undefined if `value` is not an integer. */
 export function parseInteger(value: Json | undefined): bigint | undefined {
@@ -26,7 +26,7 @@ export function jsonText(value: Json): string {
   if (isList(value)) return `[${value.map(jsonText).join(',')}]`;
   if (!isObject(value)) return JSON.stringify(value);
   const digits = unwrapTag(value, '#int') ?? unwrapTag(value, '#decimal');
-  if (typeof digits === 'string' && NUMBER.test(digits)) return digits;
+  if (typeof digits === 'string' && NUMBER_PATTERN.test(digits)) return digits;
   const members = Object.entries(value).map(
     ([name, member]) => `${JSON.stringify(name)}:${jsonText(member)}`,
   );

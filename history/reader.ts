@@ -21,7 +21,7 @@ export const KEY_MEMBER: KeySource = { from: 'member', name: 'key' };
  * Yields the ops of a `history.jsonl` in order. Calls `onTorn` if the last line is truncated. Throws
  * `HistoryFormatError`, or a system error if the file cannot be read.
  */
-export function* readHistory(file: string, onTorn: (torn: TornLine) => void = () => {}): Generator<Op> {
+export function* readHistory(file: string, onTorn: (tornLine: TornLine) => void = () => {}): Generator<Op> {
   let ops: Op[] = [];
   const parser = new JsonLinesParser({
     file,
@@ -50,7 +50,7 @@ export interface ReadOptions {
   readonly aliases?: ReadonlyMap<string, string> | undefined;
   /** Validates an op. Returns an error message if the op is invalid. */
   problemOf?(op: Op): string | undefined;
-  readonly onTorn?: (torn: TornLine) => void;
+  readonly onTorn?: (tornLine: TornLine) => void;
   /** Called for each normalization of the file, such as sorting lines or renumbering clients. */
   readonly onChange?: (change: string) => void;
   /** Called after each chunk with the total bytes read. Return `stop` to stop reading. */

@@ -34,13 +34,13 @@ export class HistoryWriter implements Recorder {
   readonly #now: () => number;
   #index = 0;
   #lastTime = 0;
-  #pending: string[] = [];
+  #pendingLines: string[] = [];
   #pendingChars = 0;
   #timer: NodeJS.Timeout | undefined;
-  #closed = false;
-  #failed = false;
+  #isClosed = false;
+  #hasFailed = false;
   readonly #onError: (error: HistoryWriteError) => void;
-  readonly #onFlush: (appended: AppendedRange) => void;
+  readonly #onFlush: (appendedRange: AppendedRange) => void;
 
   /**
    * Creates the file at `path`, which must not exist. `now` returns nanoseconds since the start of the run.
@@ -51,7 +51,7 @@ export class HistoryWriter implements Recorder {
     path: string,
     now: () => number,
     onError: (error: HistoryWriteError) => void,
-    onFlush: (appended: AppendedRange) => void = () => {},
+    onFlush: (appendedRange: AppendedRange) => void = () => {},
     compressAbove = LONG_HISTORY_BYTES,
   ) {
     this.#path = path;
@@ -71,9 +71,9 @@ export class HistoryWriter implements Recorder {
     const time = Math.max(this.#now(), this.#lastTime);
     this.#lastTime = time;
     const op = opOf(this.#index++, time, entry);
-    if (this.#failed || this.#closed) return op;
+    if (this.#hasFailed || this.#isClosed) return op;
     const line = JSON.stringify(op);
-    this.#pending.push(line);
+    this.#pendingLines.push(line);
     this.#pendingChars += line.length + 1;
     if (this.#pendingChars >= FLUSH_CHARS) this.flush();
     else
@@ -88,26 +88,26 @@ export class HistoryWriter implements Recorder {
   flush(): void {
     clearTimeout(this.#timer);
     this.#timer = undefined;
-    if (this.#pending.length === 0 || this.#failed) return;
-    const lines = Buffer.from(`${this.#pending.join('\n')}\n`);
-    this.#pending = [];
+    if (this.#pendingLines.length === 0 || this.#hasFailed) return;
+    const lines = Buffer.from(`${this.#pendingLines.join('\n')}\n`);
+    this.#pendingLines = [];
     this.#pendingChars = 0;
-    let appended: AppendedRange;
+    let appendedRange: AppendedRange;
     try {
-      appended = this.#file.append(lines);
+      appendedRange = this.#file.append(lines);
     } catch (cause) {
-      this.#failed = true;
+      this.#hasFailed = true;
       this.#onError(new HistoryWriteError(this.#path, cause));
       return;
     }
-    this.#onFlush(appended);
+    this.#onFlush(appendedRange);
   }
 
   /** Flushes and makes the file durable. May be called twice. */
   close(): void {
-    if (this.#closed) return;
+    if (this.#isClosed) return;
     this.flush();
-    this.#closed = true;
+    this.#isClosed = true;
     try {
       this.#file.close();
     } catch {

@@ -9,19 +9,19 @@ const timing = {
 } as const;
 
 test('a partition among some nodes cuts only the links between them', async () => {
-  const scene = new NemesisFixture(3000);
+  const fixture = new NemesisFixture(3000);
   const cut = { fault: 'partition', shape: 'one', direction: 'both', mode: 'stall', timing } as const;
-  await scene.run([{ ...cut, among: ['n4', 'n2'] }]);
-  const links = scene
+  await fixture.run([{ ...cut, among: ['n4', 'n2'] }]);
+  const links = fixture
     .recordsOf('ok', 'partition.start')
     .flatMap(({ value }) => (value as { links: string[] }).links);
   expect(new Set(links)).toEqual(new Set(['n2→n4', 'n4→n2']));
 });
 
 test('a fault with `among` chooses its targets only from the named nodes', async () => {
-  const scene = new NemesisFixture(3000);
-  await scene.run([{ fault: 'pause', target: 'majority', among: ['n1', 'n3', 'n5'], timing }]);
-  const targets = scene
+  const fixture = new NemesisFixture(3000);
+  await fixture.run([{ fault: 'pause', target: 'majority', among: ['n1', 'n3', 'n5'], timing }]);
+  const targets = fixture
     .recordsOf('ok', 'pause.start')
     .map(({ value }) => (value as { targets: string[] }).targets.join());
   expect(new Set(targets)).toEqual(new Set(['n1,n3', 'n1,n5', 'n3,n5']));

@@ -12,9 +12,9 @@ export function nodeOf(id: string): NodeId {
 }
 
 /** Returns a view of `host` that has only the members of the named groups, in the host's order. */
-export function restrictToGroups(host: NemesisHost, among: readonly string[] | undefined): NemesisHost {
-  if (among === undefined) return host;
-  const members = [...new Set(among.flatMap((name) => host.groups?.get(name) ?? [name]))];
+export function restrictToGroups(host: NemesisHost, groupNames: readonly string[] | undefined): NemesisHost {
+  if (groupNames === undefined) return host;
+  const members = [...new Set(groupNames.flatMap((name) => host.groups?.get(name) ?? [name]))];
   return {
     ...host,
     nodes: host.nodes.flatMap((node) => members.filter((member) => nodeOf(member) === node)),

@@ -22,7 +22,7 @@ export class Branching {
   }
 
   /** The number of branches whose time has come. */
-  get passed(): number {
+  get passedCount(): number {
     while (
       this.#passedBranches < this.branches.length &&
       this.branches[this.#passedBranches]!.at <= this.#now()
@@ -32,12 +32,12 @@ export class Branching {
   }
 
   /** The time until the next branch in ms, or Infinity. */
-  get untilNext(): number {
-    return (this.branches[this.passed]?.at ?? Infinity) - this.#now();
+  get timeUntilNextBranch(): number {
+    return (this.branches[this.passedCount]?.at ?? Infinity) - this.#now();
   }
 
   get allowsFaults(): boolean {
-    return this.branches.slice(0, this.passed).every(({ faults }) => faults !== false);
+    return this.branches.slice(0, this.passedCount).every(({ faults }) => faults !== false);
   }
 }
 

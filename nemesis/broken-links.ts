@@ -9,20 +9,20 @@ export interface BrokenLink {
   readonly shape?: Shape;
 }
 
-/** Wraps `host` to call `tell` with all broken links after each successful cut, heal or shape. */
+/** Wraps `host` to call `onChange` with all broken links after each successful cut, heal or shape. */
 export function reportBrokenLinks(
   host: NemesisHost,
-  tell: (links: readonly BrokenLink[]) => void,
+  onChange: (links: readonly BrokenLink[]) => void,
 ): NemesisHost {
   const broken = new Map<string, BrokenLink>();
-  const change = (links: readonly Link[], of: (before: BrokenLink) => BrokenLink): void => {
+  const change = (links: readonly Link[], transform: (before: BrokenLink) => BrokenLink): void => {
     for (const link of links) {
       const key = linkText(link);
-      const now = of(broken.get(key) ?? { link });
+      const now = transform(broken.get(key) ?? { link });
       if (now.cut === undefined && now.shape === undefined) broken.delete(key);
       else broken.set(key, now);
     }
-    tell([...broken.values()]);
+    onChange([...broken.values()]);
   };
   return {
     ...host,

@@ -6,7 +6,7 @@ export interface Clients {
    * Keeps these clients, numbered from 0, from invoking operations until the hold is released. If `holdsResults`, they also do
    * not receive the results of their pending operations until then.
    */
-  hold(clients: readonly number[], holdsResults: boolean): ClientHold;
+  holdClients(clients: readonly number[], holdsResults: boolean): ClientHold;
 }
 
 export interface ClientHold {

@@ -83,14 +83,14 @@ export const clock: Fault<ClockEntry, z.infer<typeof effectSchema>> = {
   defaults: { target: 'one', mode: 'bump', offset: CLOCK_DEFAULTS.offset, every: 10_000, for: 3000 },
   needs: ['skew', 'clockError', 'state'],
   effect: effectSchema,
-  recorded: (entry) => ({
+  recordedParameters: (entry) => ({
     target: targetText(entry.target),
     mode: entry.mode,
     ...(entry.mode === 'drift' ? { drift: spanJson(entry.drift) } : { offset: spanJson(entry.offset) }),
     ...(entry.mode === 'strobe' && { period: entry.period }),
   }),
 
-  async aim(entry, options) {
+  async resolveEffect(entry, options) {
     const hit = await targetsInStates(entry.target, ['up', 'paused', 'down'], options);
     if ('skipped' in hit) return hit;
     const { nodes } = hit;
@@ -102,9 +102,9 @@ export const clock: Fault<ClockEntry, z.infer<typeof effectSchema>> = {
           : { offset: offsetOf(entry.offset, options.random), rate: 1 },
       ]),
     );
-    const about = `${entry.mode} ${nodes.map((node) => `${node} ${skewText(skews[node]!)}`).join(' ')}`;
+    const description = `${entry.mode} ${nodes.map((node) => `${node} ${skewText(skews[node]!)}`).join(' ')}`;
     const period = entry.mode === 'strobe' ? entry.period : 0;
-    return { effect: { fault: 'clock', about, nodes, skews, period } };
+    return { effect: { fault: 'clock', about: description, nodes, skews, period } };
   },
 
   async start({ nodes, skews, period }, options) {
@@ -136,22 +136,23 @@ export const clock: Fault<ClockEntry, z.infer<typeof effectSchema>> = {
       },
       observe() {
         const all = [...first, ...last, ...after];
-        const wrong = all.filter((reading) => !isWithinTolerance(reading, slackOf(reading.node)));
+        const wrongReadings = all.filter((reading) => !isWithinTolerance(reading, slackOf(reading.node)));
         const problem = all.find((reading) => reading.problem !== undefined)?.problem;
         const evidence = {
           skewed: readingsAsJson(last),
           after: readingsAsJson(after),
           ...(period > 0 && { jumps: strobe.jumps }),
-          ...(wrong.length > 0 && {
-            wrong: wrong.map(({ node, error, wanted }) => ({ node, error: error ?? null, wanted })),
+          ...(wrongReadings.length > 0 && {
+            wrong: wrongReadings.map(({ node, error, wanted }) => ({ node, error: error ?? null, wanted })),
           }),
           ...(problem !== undefined && { error: problem }),
         };
         const telling = [...first, ...last].filter(isDetectable);
-        if (telling.length === 0 && wrong.length === 0 && problem === undefined) {
+        if (telling.length === 0 && wrongReadings.length === 0 && problem === undefined) {
           return { observed: false, idle: true, evidence };
         }
-        const observed = problem === undefined && wrong.length === 0 && telling.some(showsExpectedError);
+        const observed =
+          problem === undefined && wrongReadings.length === 0 && telling.some(showsExpectedError);
         return { observed, evidence };
       },
     };
@@ -170,8 +171,8 @@ class Strobe {
   /** Number of clock jumps in either direction. */
   jumps = 0;
 
-  constructor(hold: () => Promise<ReleaseHold>, period: number, clock: Clock) {
-    this.#acquireHold = hold;
+  constructor(acquireHold: () => Promise<ReleaseHold>, period: number, clock: Clock) {
+    this.#acquireHold = acquireHold;
     this.#period = period;
     this.#clock = clock;
   }
@@ -179,7 +180,7 @@ class Strobe {
   async start(): Promise<void> {
     await this.#applySkew();
     if (this.#period > 0)
-      this.#jumpLoop = this.#alternate().catch((error: unknown) => void (this.#failure = error));
+      this.#jumpLoop = this.#alternateSkews().catch((error: unknown) => void (this.#failure = error));
   }
 
   /** Stops jumping and leaves the clocks skewed. */
@@ -195,7 +196,7 @@ class Strobe {
     await this.#releaseSkew();
   }
 
-  async #alternate(): Promise<void> {
+  async #alternateSkews(): Promise<void> {
     const { signal } = this.#stopController;
     for (;;) {
       await this.#clock.sleepUntil(this.#clock.now() + this.#period, signal);
@@ -277,14 +278,14 @@ function readingsAsJson(readings: readonly ClockReading[]): { readonly [node: No
 
 /** Picks a random offset. An offset of 0 is replaced by the end of the span that is farther from 0. */
 function offsetOf(offset: Span, random: Random): number {
-  const drawn = randomDuration(offset, random);
-  return drawn === 0 ? largestMagnitude(offset) : drawn;
+  const drawnOffset = randomDuration(offset, random);
+  return drawnOffset === 0 ? largestMagnitude(offset) : drawnOffset;
 }
 
 function drawDrift(drift: Span, random: Random): number {
   const steps = 10_000;
-  const drawn = drift.min + ((drift.max - drift.min) * random.int(steps + 1)) / steps;
-  return Math.abs(drawn) < 1e-6 ? largestMagnitude(drift) : drawn;
+  const drawnDrift = drift.min + ((drift.max - drift.min) * random.int(steps + 1)) / steps;
+  return Math.abs(drawnDrift) < 1e-6 ? largestMagnitude(drift) : drawnDrift;
 }
 
 function largestMagnitude({ min, max }: Span): number {

@@ -15,16 +15,16 @@ test('combining the network faults on a link omits parameters that none of them 
 });
 
 test('the offsets of overlapping clock faults add up, including accumulated drift', () => {
-  const drifting = { offset: 0, rate: 1.5, since: 1000 };
-  const ahead = { offset: 300, rate: 1, since: 2500 };
+  const drifting = { offset: 0, rate: 1.5, startTime: 1000 };
+  const forwardSkew = { offset: 300, rate: 1, startTime: 2500 };
   expect(clockErrorAt(drifting, 3000)).toBe(1000);
-  expect(combineSkews([drifting, ahead], 3000)).toEqual({ offset: 1300, rate: 1.5, since: 3000 });
+  expect(combineSkews([drifting, forwardSkew], 3000)).toEqual({ offset: 1300, rate: 1.5, startTime: 3000 });
   // Ending one lane's skew keeps the error that the other has accumulated.
-  expect(combineSkews([drifting], 3000)).toEqual({ offset: 1000, rate: 1.5, since: 3000 });
+  expect(combineSkews([drifting], 3000)).toEqual({ offset: 1000, rate: 1.5, startTime: 3000 });
 });
 
 test('a clock never stops, however many faults slow it down', () => {
-  const slow = { offset: 0, rate: 0.5, since: 0 };
+  const slow = { offset: 0, rate: 0.5, startTime: 0 };
   expect(combineSkews([slow, slow, slow], 0).rate).toBeGreaterThan(0);
 });
 

@@ -20,14 +20,14 @@ export function combineShapes(shapes: readonly Shape[]): Shape {
   return combined;
 }
 
-/** A skew whose `offset` was exact at the time `since` (ms) and has been drifting at `rate` from then on. */
+/** A skew whose `offset` was exact at the time `startTime` (ms) and has been drifting at `rate` from then on. */
 export interface TimestampedSkew extends Skew {
-  readonly since: number;
+  readonly startTime: number;
 }
 
 /** Returns how many ms the clock is ahead of the true time at `now`. */
-export function clockErrorAt({ offset, rate, since }: TimestampedSkew, now: number): number {
-  return offset + (rate - 1) * (now - since);
+export function clockErrorAt({ offset, rate, startTime }: TimestampedSkew, now: number): number {
+  return offset + (rate - 1) * (now - startTime);
 }
 
 /** Adds the errors and the drifts, so that ending one lane's skew preserves the error accumulated by the others. */
@@ -35,7 +35,7 @@ export function combineSkews(skews: readonly TimestampedSkew[], now: number): Ti
   return {
     offset: skews.reduce((sum, skew) => sum + clockErrorAt(skew, now), 0),
     rate: Math.max(MIN_CLOCK_RATE, 1 + skews.reduce((sum, { rate }) => sum + (rate - 1), 0)),
-    since: now,
+    startTime: now,
   };
 }
 
@@ -43,6 +43,9 @@ export function combineSkews(skews: readonly TimestampedSkew[], now: number): Ti
 export function combineDiskFaults(troubles: readonly DiskFault[]): DiskFault {
   const worst = troubles.find(({ kind }) => kind === 'fail') ?? troubles.find(({ kind }) => kind === 'full');
   if (worst !== undefined) return worst;
-  const delay = troubles.reduce((sum, trouble) => sum + (trouble.kind === 'slow' ? trouble.delay : 0), 0);
+  const delay = troubles.reduce(
+    (sum, diskFault) => sum + (diskFault.kind === 'slow' ? diskFault.delay : 0),
+    0,
+  );
   return { kind: 'slow', delay };
 }

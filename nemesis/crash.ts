@@ -31,9 +31,9 @@ export const crash: Fault<CrashEntry, z.infer<typeof effectSchema>> = {
   needs: ['crash', 'restart', 'state'],
   canHitProcess: true,
   effect: effectSchema,
-  recorded: ({ target }) => ({ target: targetText(target) }),
+  recordedParameters: ({ target }) => ({ target: targetText(target) }),
 
-  async aim({ target }, options) {
+  async resolveEffect({ target }, options) {
     // A node that another fault has crashed stays down until both faults have ended. A node that ended by itself is
     // skipped.
     const hit = await targetsInStates(target, ['up', 'paused', 'down'], options);
@@ -63,26 +63,27 @@ export async function holdNodesDown(
   lost: Readonly<Record<NodeId, DataLoss>>,
   { host, holds }: StartOptions,
 ): Promise<ActiveFault> {
-  const release = await holds.keep(nodes, 'down', end);
+  const release = await holds.holdNodes(nodes, 'down', end);
   const killed = statesOf(host, nodes);
   // A node that halted because of another fault counts as killed.
   const halted = nodes.filter((node) => killed[node] === 'halted' && holds.mayHalt(node));
-  let back: RestartResult | undefined;
+  let restartResult: RestartResult | undefined;
   return {
     targets: nodes,
     async stop() {
-      back = await restartNodes(nodes, release, { host, holds });
+      restartResult = await restartNodes(nodes, release, { host, holds });
     },
     observe() {
-      const { after = {}, held = [] } = back ?? {};
+      const { statesAfter = {}, heldNodes = [] } = restartResult ?? {};
       return {
         observed: nodes.every(
-          (node) => (killed[node] === 'down' || halted.includes(node)) && back?.isRestored(node) === true,
+          (node) =>
+            (killed[node] === 'down' || halted.includes(node)) && restartResult?.isRestored(node) === true,
         ),
         evidence: {
           killed,
-          after,
-          ...(held.length > 0 && { held }),
+          after: statesAfter,
+          ...(heldNodes.length > 0 && { held: heldNodes }),
           ...(Object.keys(lost).length > 0 && { lost }),
         },
       };

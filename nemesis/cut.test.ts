@@ -28,23 +28,28 @@ test.each([
     'n1 ↛ n2, n2 ↛ n3, n3 ↛ n4, n4 ↛ n5, n5 ↛ n6, n6 ↛ n7, and 1 more',
     [],
   ],
-])('a set of cut links is described in words: %s', (_, cut, about, isolated) =>
-  expect(describeCut(links(cut))).toEqual({ about, isolated }),
+])('a set of cut links is described in words: %s', (_, cut, description, isolated) =>
+  expect(describeCut(links(cut))).toEqual({ about: description, isolated }),
 );
 
 test('an isolated node is described as isolated, whatever the order of the cut links', () => {
   const nodes = ['n1', 'n2', 'n3', 'n4', 'n5'];
   for (const shape of SHAPES.filter((name) => shapes[name].sided)) {
     for (const direction of DIRECTIONS) {
-      const drawn = grudge(shape, { nodes, direction, random: randomStream(1, 0, shape), isolated: ['n2'] })!;
-      const { isolated } = describeCut([...drawn.links].reverse());
+      const drawnGrudge = grudge(shape, {
+        nodes,
+        direction,
+        random: randomStream(1, 0, shape),
+        isolatedNodes: ['n2'],
+      })!;
+      const { isolated } = describeCut([...drawnGrudge.links].reverse());
       // If the two sides are equal in size, either may be reported as isolated.
-      const other = new Set(drawn.links.flatMap(({ from, to }) => [from, to]));
-      for (const node of drawn.isolated) other.delete(node);
+      const other = new Set(drawnGrudge.links.flatMap(({ from, to }) => [from, to]));
+      for (const node of drawnGrudge.isolatedNodes) other.delete(node);
       const expected =
-        other.size === drawn.isolated.length && !other.has('clients')
-          ? [drawn.isolated, [...other]]
-          : [drawn.isolated];
+        other.size === drawnGrudge.isolatedNodes.length && !other.has('clients')
+          ? [drawnGrudge.isolatedNodes, [...other]]
+          : [drawnGrudge.isolatedNodes];
       expect(
         expected.map((side) => [...side].sort()),
         `${shape} ${direction}`,

@@ -8,9 +8,9 @@ import { cutText } from './grudge.ts';
 import { CLIENTS, type Endpoint, type Link } from './host.ts';
 
 interface PartitionSides {
-  readonly near: readonly Endpoint[];
-  readonly far: readonly Endpoint[];
-  /** The direction of the cut, relative to the side `near`. */
+  readonly firstSide: readonly Endpoint[];
+  readonly secondSide: readonly Endpoint[];
+  /** The direction of the cut, relative to the side `firstSide`. */
   readonly direction: Direction;
 }
 
@@ -27,10 +27,14 @@ export function describeCut(links: readonly Link[]): {
 } {
   const sides = sidesOf(links);
   if (sides === undefined) return { isolated: [], about: describeEachLink(links) };
-  const { near, far, direction } = sides;
-  const isFar = near.includes(CLIENTS) || (!far.includes(CLIENTS) && far.length < near.length);
-  if (!isFar) return { isolated: near, about: cutText(near, far, direction) };
-  return { isolated: far, about: cutText(far, near, direction === 'both' ? 'both' : 'in') };
+  const { firstSide, secondSide, direction } = sides;
+  const isFar =
+    firstSide.includes(CLIENTS) || (!secondSide.includes(CLIENTS) && secondSide.length < firstSide.length);
+  if (!isFar) return { isolated: firstSide, about: cutText(firstSide, secondSide, direction) };
+  return {
+    isolated: secondSide,
+    about: cutText(secondSide, firstSide, direction === 'both' ? 'both' : 'in'),
+  };
 }
 
 /** Returns two sets of endpoints if the cut is exactly all links between them, in one or both directions. */
@@ -47,29 +51,29 @@ function sidesOf(links: readonly Link[]): PartitionSides | undefined {
       links.filter(({ to }) => to === end),
       'from',
     );
-  const [near, far] = [froms(first.to), tos(first.from)];
-  if (near.some((end) => far.includes(end))) return undefined;
-  const isOut = ({ from, to }: Link): boolean => near.includes(from) && far.includes(to);
-  const isIn = ({ from, to }: Link): boolean => far.includes(from) && near.includes(to);
-  const out = links.filter(isOut).length;
-  const back = links.filter(isIn).length;
-  const all = near.length * far.length;
-  if (out + back !== links.length || out !== all) return undefined;
-  if (back === 0) return { near, far, direction: 'out' };
-  return back === all ? { near, far, direction: 'both' } : undefined;
+  const [firstSide, secondSide] = [froms(first.to), tos(first.from)];
+  if (firstSide.some((end) => secondSide.includes(end))) return undefined;
+  const isOut = ({ from, to }: Link): boolean => firstSide.includes(from) && secondSide.includes(to);
+  const isIn = ({ from, to }: Link): boolean => secondSide.includes(from) && firstSide.includes(to);
+  const outboundCount = links.filter(isOut).length;
+  const inboundCount = links.filter(isIn).length;
+  const all = firstSide.length * secondSide.length;
+  if (outboundCount + inboundCount !== links.length || outboundCount !== all) return undefined;
+  if (inboundCount === 0) return { firstSide, secondSide, direction: 'out' };
+  return inboundCount === all ? { firstSide, secondSide, direction: 'both' } : undefined;
 }
 
 function describeEachLink(links: readonly Link[]): string {
   const isCut = (from: Endpoint, to: Endpoint): boolean =>
     links.some((link) => link.from === from && link.to === to);
-  const told = links.flatMap(({ from, to }) => {
+  const linkTexts = links.flatMap(({ from, to }) => {
     if (!isCut(to, from)) return [cutText([from], [to], 'out')];
     // Describe a bidirectional cut once, at the direction that is listed first.
     const isFirst = links.find((link) => linksEndpoints(link, from, to))!.from === from;
     return isFirst ? [cutText([from], [to], 'both')] : [];
   });
-  const rest = told.length > MAX_LISTED_CUTS ? `, and ${told.length - MAX_LISTED_CUTS} more` : '';
-  return told.slice(0, MAX_LISTED_CUTS).join(', ') + rest;
+  const rest = linkTexts.length > MAX_LISTED_CUTS ? `, and ${linkTexts.length - MAX_LISTED_CUTS} more` : '';
+  return linkTexts.slice(0, MAX_LISTED_CUTS).join(', ') + rest;
 }
 
 function linksEndpoints({ from, to }: Link, one: Endpoint, other: Endpoint): boolean {

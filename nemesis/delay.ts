@@ -41,15 +41,15 @@ export const delay: Fault<DelayEntry, z.infer<typeof effectSchema>> = {
   defaults: { links: 'nodes', delay: 50, jitter: 0, every: 10_000, for: 5000 },
   needs: ['shape', 'counters'],
   effect: effectSchema,
-  recorded: ({ links, delay, jitter }) => ({ links, delay, jitter }),
+  recordedParameters: ({ links, delay, jitter }) => ({ links, delay, jitter }),
 
-  async aim({ links, delay, jitter }, { host }) {
+  async resolveEffect({ links, delay, jitter }, { host }) {
     const slowed = linksOf(links, host.nodes);
     if (slowed.length === 0) return { skipped: `no links between ${host.nodes.length} nodes` };
     // The sum of two decimal fractions can have a binary rounding error.
     const longest = Number((delay + jitter).toPrecision(15));
-    const about = `${linkSetText(links)} +${delay}${jitter > 0 ? `–${longest}` : ''} ms`;
-    return { effect: { fault: 'delay', about, links: slowed, delay, jitter } };
+    const description = `${linkSetText(links)} +${delay}${jitter > 0 ? `–${longest}` : ''} ms`;
+    return { effect: { fault: 'delay', about: description, links: slowed, delay, jitter } };
   },
 
   async start({ links, delay, jitter }, { host, holds }) {

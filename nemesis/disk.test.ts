@@ -2,29 +2,29 @@ import { describe, expect, test } from 'vitest';
 import { clockTiming, crashEntry, diskEntry, pauseNodeEntry, NemesisFixture } from './testing/scene.ts';
 
 const timing = clockTiming(9999, 1000, 1000);
-const stopValueOf = (scene: NemesisFixture) => scene.recordsOf('ok', 'disk.stop')[0]!.value;
+const stopValueOf = (fixture: NemesisFixture) => fixture.recordsOf('ok', 'disk.stop')[0]!.value;
 
 test("a slow-disk fault is confirmed to take effect through the disk's counters", async () => {
-  const scene = new NemesisFixture(3000, 3);
-  await scene.run([diskEntry('n1', 'slow', timing)]);
-  expect(scene.transcript().slice(0, 4)).toEqual([
+  const fixture = new NemesisFixture(3000, 3);
+  await fixture.run([diskEntry('n1', 'slow', timing)]);
+  expect(fixture.transcript().slice(0, 4)).toEqual([
     '1000 nemesis-0 invoke disk.start {"target":"n1","trouble":"slow","delay":50,"for":1000}',
     '1001 nemesis-0 ok disk.start {"about":"slow +50 ms n1","targets":["n1"]}',
     '2001 nemesis-0 invoke disk.stop',
     '2002 nemesis-0 ok disk.stop {"observed":true,"evidence":{"disks":{"n1":{"syncs":1001,"slowed":1001,"failed":0}},"during":{"n1":"up"},"after":{"n1":"up"}}}',
   ]);
-  scene.expectHealed();
+  fixture.expectHealed();
 });
 
 test('a node that halts on a failing disk is restarted on the healthy disk', async () => {
-  const scene = new NemesisFixture(3000, 3);
-  const seen = scene.clock.sleep(1500).then(() => scene.host.state('n1'));
-  await scene.run([diskEntry('n1', 'fail', timing)]);
+  const fixture = new NemesisFixture(3000, 3);
+  const seen = fixture.clock.sleep(1500).then(() => fixture.host.state('n1'));
+  await fixture.run([diskEntry('n1', 'fail', timing)]);
   expect(await seen).toBe('halted');
-  expect(scene.host.log).toEqual(['1001 trouble n1 fail', '2002 trouble n1 none', '2003 restart n1']);
-  expect(scene.recordsOf('ok', 'disk.start')[0]!.value).toMatchObject({ targets: ['n1'], mayHalt: ['n1'] });
+  expect(fixture.host.log).toEqual(['1001 trouble n1 fail', '2002 trouble n1 none', '2003 restart n1']);
+  expect(fixture.recordsOf('ok', 'disk.start')[0]!.value).toMatchObject({ targets: ['n1'], mayHalt: ['n1'] });
   // The node synced once and halted before its counters could be read.
-  expect(stopValueOf(scene)).toEqual({
+  expect(stopValueOf(fixture)).toEqual({
     observed: true,
     evidence: {
       disks: { n1: { syncs: 1, slowed: 0, failed: 1 } },
@@ -32,122 +32,122 @@ test('a node that halts on a failing disk is restarted on the healthy disk', asy
       after: { n1: 'up' },
     },
   });
-  scene.expectHealed();
+  fixture.expectHealed();
 });
 
 test('a node that keeps running through a disk fault is not restarted', async () => {
-  const scene = new NemesisFixture(3000, 3);
-  scene.host.survivesDiskFaults = true;
-  await scene.run([diskEntry('n1', 'full', timing)]);
-  expect(scene.host.log).toEqual(['1001 trouble n1 full', '2002 trouble n1 none']);
-  expect(stopValueOf(scene)).toMatchObject({
+  const fixture = new NemesisFixture(3000, 3);
+  fixture.host.survivesDiskFaults = true;
+  await fixture.run([diskEntry('n1', 'full', timing)]);
+  expect(fixture.host.log).toEqual(['1001 trouble n1 full', '2002 trouble n1 none']);
+  expect(stopValueOf(fixture)).toMatchObject({
     observed: true,
     evidence: { disks: { n1: { failed: 1001 } }, during: { n1: 'up' } },
   });
-  scene.expectHealed();
+  fixture.expectHealed();
 });
 
 test('a disk fault is reported as having no observed effect if the node did not use its disk', async () => {
-  const scene = new NemesisFixture(3000);
-  scene.host.hasIdleDisks = true;
-  await scene.run([diskEntry('n1', 'slow', timing)]);
-  expect(stopValueOf(scene)).toMatchObject({ observed: false, idle: true });
-  scene.expectHealed();
+  const fixture = new NemesisFixture(3000);
+  fixture.host.hasIdleDisks = true;
+  await fixture.run([diskEntry('n1', 'slow', timing)]);
+  expect(stopValueOf(fixture)).toMatchObject({ observed: false, idle: true });
+  fixture.expectHealed();
 });
 
 test('a disk fault that the host did not apply is reported as not observed', async () => {
-  const scene = new NemesisFixture(3000);
-  scene.host.ignoresFaults = true;
-  await scene.run([diskEntry('n1', 'fail', timing)]);
-  expect(stopValueOf(scene)).toMatchObject({ observed: false, evidence: { disks: { n1: { failed: 0 } } } });
-  expect(stopValueOf(scene)).not.toHaveProperty('idle');
+  const fixture = new NemesisFixture(3000);
+  fixture.host.ignoresFaults = true;
+  await fixture.run([diskEntry('n1', 'fail', timing)]);
+  expect(stopValueOf(fixture)).toMatchObject({ observed: false, evidence: { disks: { n1: { failed: 0 } } } });
+  expect(stopValueOf(fixture)).not.toHaveProperty('idle');
 });
 
-describe('together with other lanes', () => {
+describe('a disk fault combined with other nemesis entries', () => {
   test('a disk that is both slow and failing fails, and both faults count as observed', async () => {
-    const scene = new NemesisFixture(5000);
-    scene.host.survivesDiskFaults = true;
-    await scene.run([
+    const fixture = new NemesisFixture(5000);
+    fixture.host.survivesDiskFaults = true;
+    await fixture.run([
       diskEntry('n1', 'fail', clockTiming(9999, 3000, 500)),
       diskEntry('n1', 'slow', clockTiming(9999, 1000, 1000)),
     ]);
-    expect(scene.recordsOf('ok', 'disk.stop').map(({ value }) => value)).toMatchObject([
+    expect(fixture.recordsOf('ok', 'disk.stop').map(({ value }) => value)).toMatchObject([
       { observed: false, idle: true, evidence: { disks: { n1: { slowed: 0 } } } },
       { observed: true },
     ]);
-    scene.expectHealed();
+    fixture.expectHealed();
   });
 
   test('a node whose crash ends while its disk fails halts again, and restarts when the disk is healthy', async () => {
-    const scene = new NemesisFixture(5000);
-    scene.host.hasIdleDisks = true; // keep the node from using its disk, so that it is still up when it is crashed
-    void scene.clock.sleep(1200).then(() => (scene.host.hasIdleDisks = false));
-    await scene.run([
+    const fixture = new NemesisFixture(5000);
+    fixture.host.hasIdleDisks = true; // keep the node from using its disk, so that it is still up when it is crashed
+    void fixture.clock.sleep(1200).then(() => (fixture.host.hasIdleDisks = false));
+    await fixture.run([
       diskEntry('n1', 'fail', clockTiming(9999, 3000, 1000)),
       crashEntry('n1', clockTiming(9999, 500, 1100)),
     ]);
-    expect(scene.host.log.map((line) => line.replace(/^\d+ /, ''))).toEqual([
+    expect(fixture.host.log.map((line) => line.replace(/^\d+ /, ''))).toEqual([
       'trouble n1 fail',
       'crash n1',
       'restart n1',
       'trouble n1 none',
       'restart n1',
     ]);
-    expect(scene.recordsOf('ok', 'crash.stop')[0]!.value).toMatchObject({
+    expect(fixture.recordsOf('ok', 'crash.stop')[0]!.value).toMatchObject({
       observed: true,
       evidence: { after: { n1: 'halted' } },
     });
-    scene.expectHealed();
+    fixture.expectHealed();
   });
 
   test('crashing or pausing a node that a disk fault has halted causes no error', async () => {
-    const scene = new NemesisFixture(5000);
-    await scene.run([
+    const fixture = new NemesisFixture(5000);
+    await fixture.run([
       diskEntry('n1', 'fail', clockTiming(9999, 1000, 1000)),
       crashEntry('n1', clockTiming(9999, 3000, 1000)), // the target is chosen before the disk fails
       pauseNodeEntry('n1', clockTiming(9999, 500, 1000)),
     ]);
-    expect(scene.records.filter(({ type }) => type === 'info')).toEqual([]);
-    scene.expectHealed();
+    expect(fixture.records.filter(({ type }) => type === 'info')).toEqual([]);
+    fixture.expectHealed();
   });
 
   test('a crashed node stays down after the disk recovers, until the crash ends', async () => {
-    const scene = new NemesisFixture(5000);
-    const seen = scene.clock.sleep(2500).then(() => scene.host.state('n1'));
-    await scene.run([
+    const fixture = new NemesisFixture(5000);
+    const seen = fixture.clock.sleep(2500).then(() => fixture.host.state('n1'));
+    await fixture.run([
       crashEntry('n1', clockTiming(9999, 3000, 500)),
       diskEntry('n1', 'full', clockTiming(9999, 1000, 1000)),
     ]);
     expect(await seen).toBe('down');
-    scene.expectHealed();
+    fixture.expectHealed();
   });
 });
 
-test('a node that had exited unexpectedly is not restarted', async () => {
-  const scene = new NemesisFixture(3000);
-  scene.host.halt('n1');
-  await scene.run([
+test('a disk fault does not restart a node that had exited unexpectedly', async () => {
+  const fixture = new NemesisFixture(3000);
+  fixture.host.halt('n1');
+  await fixture.run([
     { fault: 'disk', target: 'all', trouble: 'fail', timing },
     diskEntry('n1', 'slow', timing),
   ]);
-  expect(scene.recordsOf('ok', 'disk.start').map(({ value }) => value)).toContainEqual({
+  expect(fixture.recordsOf('ok', 'disk.start').map(({ value }) => value)).toContainEqual({
     skipped: 'n1 is halted',
   });
-  expect(scene.host.activeFaults()).toEqual(['n1 halted']);
+  expect(fixture.host.activeFaults()).toEqual(['n1 halted']);
 });
 
 test('a failed restart after a disk fault is retried at the end of the run', async () => {
-  const scene = new NemesisFixture(3000);
-  scene.host.failingChanges.set('restart n1', 2);
-  await scene.run([diskEntry('n1', 'fail', timing)]);
-  expect(scene.recordsOf('info', 'disk.stop')).toMatchObject([{ error: 'restart refused' }]);
-  scene.expectHealed();
+  const fixture = new NemesisFixture(3000);
+  fixture.host.failingChanges.set('restart n1', 2);
+  await fixture.run([diskEntry('n1', 'fail', timing)]);
+  expect(fixture.recordsOf('info', 'disk.stop')).toMatchObject([{ error: 'restart refused' }]);
+  fixture.expectHealed();
 });
 
 test('a disk that cannot be healed keeps its node down, and this is reported', async () => {
-  const scene = new NemesisFixture(3000);
-  void scene.clock.sleep(1500).then(() => scene.host.failingChanges.set('trouble', 99));
-  await scene.run([diskEntry('n1', 'fail', timing)]);
-  expect(scene.records.at(-1)).toMatchObject({ f: 'heal', type: 'info', error: 'trouble refused' });
-  expect(scene.host.state('n1')).toBe('halted');
+  const fixture = new NemesisFixture(3000);
+  void fixture.clock.sleep(1500).then(() => fixture.host.failingChanges.set('trouble', 99));
+  await fixture.run([diskEntry('n1', 'fail', timing)]);
+  expect(fixture.records.at(-1)).toMatchObject({ f: 'heal', type: 'info', error: 'trouble refused' });
+  expect(fixture.host.state('n1')).toBe('halted');
 });

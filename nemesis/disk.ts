@@ -59,19 +59,19 @@ export const disk: Fault<SlowDiskEntry | FailingDiskEntry, z.infer<typeof effect
   defaults: { target: 'one', trouble: 'slow', delay: SLOW_DISK, every: 10_000, for: 3000 },
   needs: ['trouble', 'diskCounters', 'state', 'restart'],
   effect: effectSchema,
-  recorded: (entry) => ({
+  recordedParameters: (entry) => ({
     target: targetText(entry.target),
     trouble: entry.trouble,
     ...(entry.trouble === 'slow' && { delay: entry.delay }),
   }),
 
-  async aim(entry, options) {
+  async resolveEffect(entry, options) {
     const hit = await targetsInStates(entry.target, ['up', 'paused', 'down'], options);
     if ('skipped' in hit) return hit;
-    const trouble: DiskFault =
+    const diskFault: DiskFault =
       entry.trouble === 'slow' ? { kind: 'slow', delay: entry.delay } : { kind: entry.trouble };
-    const about = `${trouble.kind}${trouble.kind === 'slow' ? ` +${trouble.delay} ms` : ''} ${hit.nodes.join(' ')}`;
-    return { effect: { fault: 'disk', about, nodes: hit.nodes, trouble } };
+    const description = `${diskFault.kind}${diskFault.kind === 'slow' ? ` +${diskFault.delay} ms` : ''} ${hit.nodes.join(' ')}`;
+    return { effect: { fault: 'disk', about: description, nodes: hit.nodes, trouble: diskFault } };
   },
 
   async start({ nodes, trouble }, { host, holds }) {
@@ -87,8 +87,8 @@ export const disk: Fault<SlowDiskEntry | FailingDiskEntry, z.infer<typeof effect
     // Read the disk counters both before and after the fault starts. A node can be affected and halt before the second
     // read, but its requests from before the fault must not count as unaffected.
     const before = await read();
-    const release = await holds.trouble(nodes, trouble);
-    const begun = await read();
+    const release = await holds.injectDiskFault(nodes, trouble);
+    const countersAtStart = await read();
     let after: CountersByNode | undefined;
     let during: { readonly [node: NodeId]: NodeState } = {};
     return {
@@ -100,15 +100,17 @@ export const disk: Fault<SlowDiskEntry | FailingDiskEntry, z.infer<typeof effect
         await release();
       },
       observe() {
-        if (before === undefined || begun === undefined || after === undefined) {
+        if (before === undefined || countersAtStart === undefined || after === undefined) {
           return { observed: false, evidence: { error: blind ?? 'the counters were not read' } };
         }
-        const shown = nodes.map((node) => counterIncrease(before[node]!, begun[node]!, after![node]!));
+        const increases = nodes.map((node) =>
+          counterIncrease(before[node]!, countersAtStart[node]!, after![node]!),
+        );
         // A sync that another lane made fail cannot also have been slowed.
         const isSlow = trouble.kind === 'slow';
-        const asked = shown.filter(({ syncs, failed }) => syncs > (isSlow ? failed : 0));
+        const asked = increases.filter(({ syncs, failed }) => syncs > (isSlow ? failed : 0));
         const evidence = {
-          disks: Object.fromEntries(nodes.map((node, index) => [node, { ...shown[index]! }])),
+          disks: Object.fromEntries(nodes.map((node, index) => [node, { ...increases[index]! }])),
           during,
           after: statesOf(host, nodes),
         };

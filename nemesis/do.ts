@@ -42,9 +42,9 @@ export const doFault: Fault<DoEntry, z.infer<typeof effectSchema>> = {
   needs: ['act', 'state'],
   needsRunningNode: true,
   effect: effectSchema,
-  recorded: ({ run, target }) => ({ run, target: targetText(target) }),
+  recordedParameters: ({ run, target }) => ({ run, target: targetText(target) }),
 
-  async aim({ run, target }, options) {
+  async resolveEffect({ run, target }, options) {
     const hit = await targetsInStates(target, ['up'], options);
     if ('skipped' in hit) return hit;
     return { effect: { fault: 'do', about: `${run} on ${hit.nodes.join(' ')}`, nodes: hit.nodes, run } };
@@ -82,4 +82,4 @@ export const doFault: Fault<DoEntry, z.infer<typeof effectSchema>> = {
   },
 };
 
-const hasFields = (told: object): boolean => Object.keys(told).length > 0;
+const hasFields = (value: object): boolean => Object.keys(value).length > 0;

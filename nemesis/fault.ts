@@ -1,5 +1,5 @@
 /**
- * The interface of all faults. A fault has two steps: `aim` turns a plan entry and random choices into an *effect*, an
+ * The interface of all faults. A fault has two steps: `resolveEffect` turns a plan entry and random choices into an *effect*, an
  * exact description of the change that names every node and link, and `start` applies the effect to a host. A recorded
  * schedule is a list of effects, so a replay needs only the second step.
  */
@@ -35,7 +35,7 @@ export const effectFields = {
     .readonly(),
 };
 
-/** The result of `aim`: the effect to apply, or the reason why the fault is skipped. */
+/** The result of `resolveEffect`: the effect to apply, or the reason why the fault is skipped. */
 export type AimResult<E extends AnyEffect> = { readonly effect: E } | { readonly skipped: string };
 
 export interface AimOptions extends TargetOptions {
@@ -51,7 +51,7 @@ export interface StartOptions {
   /** How long the fault will be active, in ms. */
   readonly duration: number;
   /** The node that waits at the fault's moment. */
-  readonly waiting?: HeldNode | undefined;
+  readonly heldNode?: HeldNode | undefined;
 }
 
 /** An active fault. */
@@ -104,8 +104,8 @@ export interface Fault<Entry extends AnyEntry, Effect extends AnyEffect> {
   /** Schema of an effect in a recorded schedule. */
   readonly effect: z.core.$ZodTypeDiscriminable & z.ZodType<Effect>;
   /** Returns an entry's parameters, without the timing, for the history. */
-  recorded(entry: Entry): { readonly [name: string]: Json };
-  aim(entry: Entry, options: AimOptions): Promise<AimResult<Effect>>;
+  recordedParameters(entry: Entry): { readonly [name: string]: Json };
+  resolveEffect(entry: Entry, options: AimOptions): Promise<AimResult<Effect>>;
   /** Resolves when the fault is active. On rejection, partial changes have been undone. */
   start(effect: Effect, options: StartOptions): Promise<ActiveFault>;
 }

@@ -41,7 +41,7 @@ const catalogue = {
 };
 
 export type FaultName = keyof typeof catalogue;
-export type EntryOf<N extends FaultName> = Parameters<(typeof catalogue)[N]['aim']>[0];
+export type EntryOf<N extends FaultName> = Parameters<(typeof catalogue)[N]['resolveEffect']>[0];
 export type EffectOf<N extends FaultName> = Parameters<(typeof catalogue)[N]['start']>[0];
 /** `among` names the nodes, kinds or processes to which the fault is limited. */
 export type NemesisEntry = EntryOf<FaultName> & { readonly among?: readonly string[] };
@@ -54,7 +54,10 @@ function faultOf<N extends FaultName>(name: N): Fault<EntryOf<N>, EffectOf<N>> {
 }
 
 export function resolveFaultEffect(entry: NemesisEntry, options: AimOptions): Promise<AimResult<Effect>> {
-  return faultOf(entry.fault).aim(entry, { ...options, host: restrictToGroups(options.host, entry.among) });
+  return faultOf(entry.fault).resolveEffect(entry, {
+    ...options,
+    host: restrictToGroups(options.host, entry.among),
+  });
 }
 
 export function startFault(effect: Effect, options: StartOptions): Promise<ActiveFault> {
@@ -62,7 +65,7 @@ export function startFault(effect: Effect, options: StartOptions): Promise<Activ
 }
 
 export function parametersOf(entry: NemesisEntry): { readonly [name: string]: Json } {
-  return { ...faultOf(entry.fault).recorded(entry), ...(entry.among && { among: entry.among }) };
+  return { ...faultOf(entry.fault).recordedParameters(entry), ...(entry.among && { among: entry.among }) };
 }
 
 const [first, ...others] = Object.values(catalogue).map(({ effect }) => effect);

@@ -43,37 +43,37 @@ export const flip: Fault<FlipEntry, z.infer<typeof effectSchema>> = {
   defaults: { target: 'one', every: 20_000, for: 1000 },
   needs: ['flip', 'crash', 'restart', 'state'],
   effect: effectSchema,
-  recorded: ({ target }) => ({ target: targetText(target) }),
+  recordedParameters: ({ target }) => ({ target: targetText(target) }),
 
-  async aim({ target }, options) {
+  async resolveEffect({ target }, options) {
     const { host, holds, random } = options;
     const hit = await targetsInStates(target, ['up', 'paused', 'down'], options);
     if ('skipped' in hit) return hit;
-    const most = minorityOf(host.nodes.length);
-    const nodes = hit.nodes.filter((node) => holds.markCorrupt(node, most));
+    const maxNodes = minorityOf(host.nodes.length);
+    const nodes = hit.nodes.filter((node) => holds.markCorrupt(node, maxNodes));
     if (nodes.length === 0) {
-      const before = [...holds.corrupted].join(', ');
+      const before = [...holds.corruptedNodes].join(', ');
       return {
         skipped:
-          most === 0
+          maxNodes === 0
             ? `no minority of ${host.nodes.length} nodes`
             : `${before} already had a bit flipped; adding ${hit.nodes.join(', ')} would exceed a minority`,
       };
     }
-    const where = random.int(POSITION_RESOLUTION) / POSITION_RESOLUTION;
-    return { effect: { fault: 'flip', about: nodes.join(' '), nodes, where } };
+    const relativePosition = random.int(POSITION_RESOLUTION) / POSITION_RESOLUTION;
+    return { effect: { fault: 'flip', about: nodes.join(' '), nodes, where: relativePosition } };
   },
 
   async start({ nodes, where }, { host, holds }) {
     const { flip } = host;
     if (flip === undefined) throw new Error('this host cannot flip bits');
     for (const node of nodes) holds.markCorrupt(node, host.nodes.length);
-    const release = await holds.keep(nodes, 'down');
+    const release = await holds.holdNodes(nodes, 'down');
     const places: Record<NodeId, { readonly file: string; readonly offset: number } | null> = {};
     try {
       for (const node of nodes) {
         places[node] = (await flip(node, where)) ?? null;
-        if (places[node] !== null) holds.damaged(node);
+        if (places[node] !== null) holds.markDamaged(node);
       }
     } catch (error) {
       await releaseAfterError(release, error);

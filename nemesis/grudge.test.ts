@@ -12,7 +12,12 @@ function drawTestGrudge(
   count: number,
   { seed = 1, direction = 'both' as Direction, isolated = ['n1'] } = {},
 ): Grudge | undefined {
-  return grudge(shape, { nodes: nodeNames(count), direction, random: randomStream(seed), isolated });
+  return grudge(shape, {
+    nodes: nodeNames(count),
+    direction,
+    random: randomStream(seed),
+    isolatedNodes: isolated,
+  });
 }
 
 /** Returns the nodes from which `node` can still receive, including itself. */
@@ -57,13 +62,13 @@ test('a partition with a direction cuts only the links into, or only those out o
       fc.integer({ min: 4, max: 9 }),
       fc.constantFrom(...SHAPES.filter((shape) => shapes[shape].sided)),
       (seed, count, shape) => {
-        const [both, into, out] = DIRECTIONS.map((direction) =>
+        const [bidirectional, inbound, outbound] = DIRECTIONS.map((direction) =>
           drawTestGrudge(shape, count, { seed, direction })!,
         );
-        for (const { to } of into!.links) expect(into!.isolated).toContain(to);
-        for (const { from } of out!.links) expect(out!.isolated).toContain(from);
-        expect([...into!.links, ...out!.links].map(linkText).sort()).toEqual(
-          both!.links.map(linkText).sort(),
+        for (const { to } of inbound!.links) expect(inbound!.isolatedNodes).toContain(to);
+        for (const { from } of outbound!.links) expect(outbound!.isolatedNodes).toContain(from);
+        expect([...inbound!.links, ...outbound!.links].map(linkText).sort()).toEqual(
+          bidirectional!.links.map(linkText).sort(),
         );
       },
     ),
@@ -109,7 +114,7 @@ test('in a bridge partition, one node reaches all others, which reach only their
       const cut = drawTestGrudge('bridge', count, { seed })!;
       const bridges = nodes.filter((node) => reachableSenders(node, nodes, cut).length === count);
       expect(bridges.length).toBe(1);
-      const left = cut.isolated;
+      const left = cut.isolatedNodes;
       const right = nodes.filter((node) => !left.includes(node) && !bridges.includes(node));
       expect(right.length - left.length).toBe(count % 2 === 0 ? 1 : 0);
       for (const node of left)
@@ -131,9 +136,11 @@ test.each<[PartitionShape, (count: number) => number]>([
       fc.property(seeds, fc.integer({ min: 4, max: 11 }), (seed, count) => {
         const nodes = nodeNames(count);
         const cut = drawTestGrudge(shape, count, { seed })!;
-        expect(cut.isolated.length).toBe(size(count));
+        expect(cut.isolatedNodes.length).toBe(size(count));
         for (const node of nodes) {
-          const side = nodes.filter((other) => cut.isolated.includes(other) === cut.isolated.includes(node));
+          const side = nodes.filter(
+            (other) => cut.isolatedNodes.includes(other) === cut.isolatedNodes.includes(node),
+          );
           expect(reachableSenders(node, nodes, cut)).toEqual(side);
         }
       }),
@@ -149,11 +156,12 @@ test('the sizes of a majority and its minority add up to all nodes', () => {
 });
 
 test('for every node, some seed generates a partition that isolates it', () => {
-  const alone = new Set<string>();
+  const isolatedNodes = new Set<string>();
   for (let seed = 0; seed < 50; seed++) {
-    for (const node of drawTestGrudge('majority-minority', 5, { seed })!.isolated) alone.add(node);
+    for (const node of drawTestGrudge('majority-minority', 5, { seed })!.isolatedNodes)
+      isolatedNodes.add(node);
   }
-  expect(alone.size).toBe(5);
+  expect(isolatedNodes.size).toBe(5);
 });
 
 test.each<[PartitionShape, Direction, string]>([
@@ -163,8 +171,8 @@ test.each<[PartitionShape, Direction, string]>([
   ['isolate-leader', 'both', 'n2 | n1 n3'],
   ['clients', 'both', 'n2 | clients'],
   ['clients', 'in', 'clients ↛ n2'],
-])('the partition shape %s in the direction %s is described as: %s', (shape, direction, about) => {
-  expect(drawTestGrudge(shape, 3, { direction, isolated: ['n2'] })?.about).toBe(about);
+])('the partition shape %s in the direction %s is described as: %s', (shape, direction, description) => {
+  expect(drawTestGrudge(shape, 3, { direction, isolated: ['n2'] })?.description).toBe(description);
 });
 
 test('isolating no node or all nodes cuts no link', () => {

@@ -13,9 +13,9 @@ export interface Grudge {
   /** The cut links, without duplicates. */
   readonly links: readonly Link[];
   /** The isolated side, or empty if the shape has none. */
-  readonly isolated: readonly NodeId[];
+  readonly isolatedNodes: readonly NodeId[];
   /** Human-readable description, such as `n1 | n2 n3`. */
-  readonly about: string;
+  readonly description: string;
 }
 
 export interface ShapeSpec {
@@ -85,7 +85,7 @@ export interface GrudgeOptions {
   readonly direction: Direction;
   readonly random: Random;
   /** The nodes to isolate, for the shapes `one`, `clients` and `isolate-leader`. */
-  readonly isolated: readonly NodeId[];
+  readonly isolatedNodes: readonly NodeId[];
 }
 
 /** Computes a grudge. Returns undefined if there are too few nodes, or if no node or every node would be isolated. */
@@ -96,7 +96,7 @@ export function grudge(shape: PartitionShape, options: GrudgeOptions): Grudge | 
     // [n1] | n2 ─ n3 ─ n4 ─ n5
     case 'one':
     case 'isolate-leader':
-      return isolationCuts(options.isolated, nodes, direction);
+      return isolationCuts(options.isolatedNodes, nodes, direction);
 
     // [n4 ─ n2] | n1 ─ n3 ─ n5
     case 'random-halves':
@@ -118,19 +118,19 @@ export function grudge(shape: PartitionShape, options: GrudgeOptions): Grudge | 
 
     // clients | [n1] ─ n2 ─ n3
     case 'clients': {
-      if (options.isolated.length === 0) return undefined;
-      const side = inNodeOrder(options.isolated, nodes);
+      if (options.isolatedNodes.length === 0) return undefined;
+      const side = inNodeOrder(options.isolatedNodes, nodes);
       return {
         links: linksBetween(side, [CLIENTS], direction),
-        isolated: side,
-        about: cutText(side, [CLIENTS], direction),
+        isolatedNodes: side,
+        description: cutText(side, [CLIENTS], direction),
       };
     }
 
     // n1 → n2 cut, n2 → n1 stays
     case 'link': {
       const [from, to] = shuffled(nodes, random);
-      return { links: [{ from: from!, to: to! }], isolated: [], about: `${from} ↛ ${to}` };
+      return { links: [{ from: from!, to: to! }], isolatedNodes: [], description: `${from} ↛ ${to}` };
     }
   }
 }
@@ -164,8 +164,8 @@ function isolationCuts(
   if (side.length === 0 || rest.length === 0) return undefined;
   return {
     links: linksBetween(side, rest, direction),
-    isolated: side,
-    about: cutText(side, rest, direction),
+    isolatedNodes: side,
+    description: cutText(side, rest, direction),
   };
 }
 
@@ -181,8 +181,8 @@ function bridgeCuts(nodes: readonly NodeId[], order: readonly NodeId[], directio
   const right = inNodeOrder(order.slice(half + 1), nodes);
   return {
     links: linksBetween(left, right, direction),
-    isolated: left,
-    about: `${cutText(left, right, direction)}, ${middle} hears both`,
+    isolatedNodes: left,
+    description: `${cutText(left, right, direction)}, ${middle} hears both`,
   };
 }
 
@@ -199,28 +199,28 @@ function bridgeCuts(nodes: readonly NodeId[], order: readonly NodeId[], directio
 function ringCuts(order: readonly NodeId[]): Grudge {
   const count = order.length;
   const reach = Math.ceil((majorityOf(count) - 1) / 2);
-  const hears = (ahead: number): boolean =>
-    count === 3 ? ahead === count - 1 : ahead <= reach || count - ahead <= reach;
+  const hears = (distance: number): boolean =>
+    count === 3 ? distance === count - 1 : distance <= reach || count - distance <= reach;
   const links: Link[] = [];
   for (let at = 0; at < count; at++) {
-    for (let ahead = 1; ahead < count; ahead++) {
-      if (!hears(ahead)) links.push({ from: order[(at + ahead) % count]!, to: order[at]! });
+    for (let distance = 1; distance < count; distance++) {
+      if (!hears(distance)) links.push({ from: order[(at + distance) % count]!, to: order[at]! });
     }
   }
   return {
     links,
-    isolated: [],
-    about: `ring ${order.join(count === 3 ? ' → ' : ' ─ ')}, each hears only its neighbours`,
+    isolatedNodes: [],
+    description: `ring ${order.join(count === 3 ? ' → ' : ' ─ ')}, each hears only its neighbours`,
   };
 }
 
 /** The links between a side and the rest, in the direction given as seen from the side. */
 function linksBetween(side: readonly Endpoint[], rest: readonly Endpoint[], direction: Direction): Link[] {
   const links: Link[] = [];
-  for (const near of side) {
-    for (const far of rest) {
-      if (direction !== 'out') links.push({ from: far, to: near });
-      if (direction !== 'in') links.push({ from: near, to: far });
+  for (const sideNode of side) {
+    for (const otherNode of rest) {
+      if (direction !== 'out') links.push({ from: otherNode, to: sideNode });
+      if (direction !== 'in') links.push({ from: sideNode, to: otherNode });
     }
   }
   return links;
@@ -228,12 +228,12 @@ function linksBetween(side: readonly Endpoint[], rest: readonly Endpoint[], dire
 
 /** Formats a cut: `n1 | n2 n3` for both directions, `n1 ↛ n2` for one. */
 export function cutText(side: readonly Endpoint[], rest: readonly Endpoint[], direction: Direction): string {
-  const [near, far] = [side.join(' '), rest.join(' ')];
-  if (direction === 'both') return `${near} | ${far}`;
-  return direction === 'in' ? `${far} ↛ ${near}` : `${near} ↛ ${far}`;
+  const [sideText, restText] = [side.join(' '), rest.join(' ')];
+  if (direction === 'both') return `${sideText} | ${restText}`;
+  return direction === 'in' ? `${restText} ↛ ${sideText}` : `${sideText} ↛ ${restText}`;
 }
 
-/** Returns the members of `nodes` that are in `some`, in the order of `nodes`. */
-function inNodeOrder(some: readonly NodeId[], nodes: readonly NodeId[]): NodeId[] {
-  return nodes.filter((node) => some.includes(node));
+/** Returns the members of `nodes` that are in `subset`, in the order of `nodes`. */
+function inNodeOrder(subset: readonly NodeId[], nodes: readonly NodeId[]): NodeId[] {
+  return nodes.filter((node) => subset.includes(node));
 }

@@ -26,16 +26,16 @@ export const hold: Fault<HoldEntry, z.infer<typeof effectSchema>> = {
   needs: ['holdAt'],
   prolongsWait: true,
   effect: effectSchema,
-  recorded: () => ({}),
+  recordedParameters: () => ({}),
 
-  async aim(_, { trigger }) {
+  async resolveEffect(_, { trigger }) {
     if (trigger === undefined) return { skipped: 'no thread waits at a moment' };
     return { effect: { fault: 'hold', about: trigger, nodes: [trigger] } };
   },
 
-  start: async ({ nodes }, { waiting }) => ({
+  start: async ({ nodes }, { heldNode }) => ({
     targets: nodes,
-    stop: async () => waiting?.release(),
-    observe: () => ({ observed: waiting !== undefined, evidence: {} }),
+    stop: async () => heldNode?.release(),
+    observe: () => ({ observed: heldNode !== undefined, evidence: {} }),
   }),
 };

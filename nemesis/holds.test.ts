@@ -16,10 +16,10 @@ function createFixture(): HoldsFixture {
   return { clock, host, holds: new Holds(host, clock) };
 }
 
-function withFixture(run: (scene: HoldsFixture) => Promise<void>): () => Promise<void> {
+function withFixture(run: (fixture: HoldsFixture) => Promise<void>): () => Promise<void> {
   return () => {
-    const made = createFixture();
-    return made.clock.run(run(made));
+    const fixture = createFixture();
+    return fixture.clock.run(run(fixture));
   };
 }
 
@@ -32,8 +32,8 @@ const links = (text: string): Link[] => text.split(' ').map(link);
 test(
   'a link is healed when the last of the overlapping faults that cut it ends',
   withFixture(async ({ host, holds }) => {
-    const first = await holds.cut(links('n1→n2 n2→n1'), 'stall');
-    const second = await holds.cut(links('n1→n2 n1→n3'), 'stall');
+    const first = await holds.cutLinks(links('n1→n2 n2→n1'), 'stall');
+    const second = await holds.cutLinks(links('n1→n2 n1→n3'), 'stall');
     await first();
     expect(host.activeFaults()).toEqual(['n1→n2 stall', 'n1→n3 stall']);
     await second();
@@ -50,8 +50,8 @@ test(
 test(
   "a link that two overlapping faults cut has the first one's mode and then the second's, without healing in between",
   withFixture(async ({ host, holds }) => {
-    const first = await holds.cut(links('n1→n2'), 'stall');
-    const second = await holds.cut(links('n1→n2'), 'reset');
+    const first = await holds.cutLinks(links('n1→n2'), 'stall');
+    const second = await holds.cutLinks(links('n1→n2'), 'reset');
     expect(host.activeFaults()).toEqual(['n1→n2 stall']);
     await first();
     expect(host.activeFaults()).toEqual(['n1→n2 reset']);
@@ -84,13 +84,16 @@ test.each<{ name: string; steps: string; states: string }>([
   { name: 'one after the other', steps: '+P -P +C -C', states: 'paused up down up' },
 ])('overlapping node faults ($name) give the states $states', ({ steps, states }) =>
   withFixture(async ({ host, holds }) => {
-    const held = new Map<string, ReleaseHold>();
+    const releaseByLane = new Map<string, ReleaseHold>();
     const seen: string[] = [];
     for (const step of steps.split(' ')) {
       const lane = step[1]!;
       if (step[0] === '+')
-        held.set(lane, await holds.keep(['n1'], lane.toLowerCase() === 'p' ? 'paused' : 'down'));
-      else await held.get(lane)!();
+        releaseByLane.set(
+          lane,
+          await holds.holdNodes(['n1'], lane.toLowerCase() === 'p' ? 'paused' : 'down'),
+        );
+      else await releaseByLane.get(lane)!();
       seen.push(host.state('n1'));
     }
     expect(seen.join(' ')).toBe(states);
@@ -102,11 +105,15 @@ test(
   'simultaneous faults do not interleave their calls to the host that runs the nodes',
   withFixture(async ({ host, holds }) => {
     const [pause, crash] = await Promise.all([
-      holds.keep(['n1', 'n2'], 'paused'),
-      holds.keep(['n1'], 'down'),
+      holds.holdNodes(['n1', 'n2'], 'paused'),
+      holds.holdNodes(['n1'], 'down'),
     ]);
     expect(host.activeFaults()).toEqual(['n1 down', 'n2 paused']);
-    await Promise.all([pause(), crash(), holds.cut(links('n1→n2'), 'stall').then((release) => release())]);
+    await Promise.all([
+      pause(),
+      crash(),
+      holds.cutLinks(links('n1→n2'), 'stall').then((release) => release()),
+    ]);
     expect(host.activeFaults()).toEqual([]);
   }),
 );
@@ -115,14 +122,14 @@ test(
   'a fault that fails midway is undone, and leaves nothing active',
   withFixture(async ({ host, holds }) => {
     host.failingChanges.set('crash n2', 1);
-    await expect(holds.keep(['n1', 'n2'], 'down')).rejects.toThrow('crash refused');
+    await expect(holds.holdNodes(['n1', 'n2'], 'down')).rejects.toThrow('crash refused');
     expect(host.activeFaults()).toEqual([]);
-    expect(holds.wanted('n1')).toBe('up');
+    expect(holds.requiredStateOf('n1')).toBe('up');
     host.failingChanges.set('cut', 1);
-    await expect(holds.cut(links('n1→n2'), 'stall')).rejects.toThrow('cut refused');
+    await expect(holds.cutLinks(links('n1→n2'), 'stall')).rejects.toThrow('cut refused');
     expect(host.log.at(-1)).toContain('heal n1→n2');
     host.failingChanges.set('cut', 1).set('heal', 1);
-    await expect(holds.cut(links('n1→n2'), 'stall')).rejects.toThrow(
+    await expect(holds.cutLinks(links('n1→n2'), 'stall')).rejects.toThrow(
       'cut refused; undoing it failed too: heal refused',
     );
     expect(await holds.releaseAll()).toEqual([]);
@@ -133,8 +140,8 @@ test(
 test(
   "a fault's change that could not be undone is remembered, and undone at the end of the run",
   withFixture(async ({ host, holds }) => {
-    const crash = await holds.keep(['n1'], 'down');
-    const cut = await holds.cut(links('n2→n3'), 'stall');
+    const crash = await holds.holdNodes(['n1'], 'down');
+    const cut = await holds.cutLinks(links('n2→n3'), 'stall');
     await holds.shape(links('n2→n3'), { delay: 1, jitter: 0 });
     host.failingChanges.set('restart', 1).set('heal', 1);
     await expect(crash()).rejects.toThrow('restart refused');
@@ -148,8 +155,8 @@ test(
 test(
   'healing at the end of a run retries on failure, and then reports the faults that remain',
   withFixture(async ({ host, holds }) => {
-    await holds.keep(['n1'], 'paused');
-    await holds.cut(links('n2→n3'), 'stall');
+    await holds.holdNodes(['n1'], 'paused');
+    await holds.cutLinks(links('n2→n3'), 'stall');
     host.failingChanges.set('resume n1', 2).set('heal', 100);
     expect(await holds.releaseAll()).toEqual(['heal refused']);
     expect(host.activeFaults()).toEqual(['n2→n3 stall']);
@@ -157,11 +164,13 @@ test(
 );
 
 test(
-  'a node that exited unexpectedly is neither crashed nor restarted',
+  'faults neither crash nor restart a node that exited unexpectedly',
   withFixture(async ({ host, holds }) => {
     host.halt('n1');
-    await expect(holds.keep(['n1', 'n2'], 'down')).rejects.toThrow('n1 has exited unexpectedly (halted)');
-    const release = await holds.keep(['n2'], 'paused');
+    await expect(holds.holdNodes(['n1', 'n2'], 'down')).rejects.toThrow(
+      'n1 has exited unexpectedly (halted)',
+    );
+    const release = await holds.holdNodes(['n2'], 'paused');
     host.halt('n2');
     await release();
     expect(await holds.releaseAll()).toEqual([]);
@@ -172,8 +181,8 @@ test(
 test(
   'a node can be killed by a fault trigger during its restart, even while it is paused',
   withFixture(async ({ host, holds }) => {
-    await holds.keep(['n1'], 'paused');
-    const first = await holds.keep(['n1'], 'down');
+    await holds.holdNodes(['n1'], 'paused');
+    const first = await holds.holdNodes(['n1'], 'down');
     const restart = host.restart.bind(host);
     let second: Promise<ReleaseHold> | undefined;
     host.restart = async (node) => {
@@ -181,7 +190,7 @@ test(
       if (second !== undefined) return;
       holds.atMoment.add(node);
       await new Promise((killed) => {
-        second = holds.keep([node], 'down', () => host.crash(node).then(killed));
+        second = holds.holdNodes([node], 'down', () => host.crash(node).then(killed));
       });
     };
 

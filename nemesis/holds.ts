@@ -96,33 +96,33 @@ export class Holds {
     this.#diskFaults = new SharedHolds<NodeId, DiskFault>({
       key: (node) => node,
       combine: combineDiskFaults,
-      apply: (nodes, trouble) => forEachNode(nodes, (node) => this.#setDiskFault(node, trouble)),
+      apply: (nodes, diskFault) => forEachNode(nodes, (node) => this.#setDiskFault(node, diskFault)),
       clear: (nodes) => forEachNode(nodes, (node) => this.#setDiskFault(node, null)),
     });
   }
 
-  /** `cut`, `shape`, `skew`, `trouble` and `keep` resolve when the fault is active, and undo it before rejecting. */
-  cut(links: readonly Link[], mode: CutMode): Promise<ReleaseHold> {
-    return this.#cuts.hold(links, mode);
+  /** `cutLinks`, `shape`, `skew`, `injectDiskFault` and `holdNodes` resolve when the fault is active, and undo it before rejecting. */
+  cutLinks(links: readonly Link[], mode: CutMode): Promise<ReleaseHold> {
+    return this.#cuts.acquire(links, mode);
   }
 
   shape(links: readonly Link[], shape: Shape): Promise<ReleaseHold> {
-    return this.#shapes.hold(links, shape);
+    return this.#shapes.acquire(links, shape);
   }
 
   async skew(skewed: readonly { readonly node: NodeId; readonly skew: Skew }[]): Promise<ReleaseHold> {
-    const since = this.#clock.now();
-    const taken: ReleaseHold[] = [];
-    // A hold that fails to release stays in `taken`, so the next call retries it.
+    const startTime = this.#clock.now();
+    const releases: ReleaseHold[] = [];
+    // A hold that fails to release stays in `releases`, so the next call retries it.
     const release: ReleaseHold = async () => {
-      for (let last = taken.at(-1); last !== undefined; last = taken.at(-1)) {
+      for (let last = releases.at(-1); last !== undefined; last = releases.at(-1)) {
         await last();
-        taken.pop();
+        releases.pop();
       }
     };
     try {
       for (const { node, skew } of skewed)
-        taken.push(await this.#skews.hold([node], extendObject(skew, { since })));
+        releases.push(await this.#skews.acquire([node], extendObject(skew, { startTime })));
     } catch (error) {
       await releaseAfterError(release, error);
       throw error;
@@ -130,8 +130,8 @@ export class Holds {
     return release;
   }
 
-  async trouble(nodes: readonly NodeId[], trouble: DiskFault): Promise<ReleaseHold> {
-    if (trouble.kind === 'slow') return this.#diskFaults.hold(nodes, trouble);
+  async injectDiskFault(nodes: readonly NodeId[], diskFault: DiskFault): Promise<ReleaseHold> {
+    if (diskFault.kind === 'slow') return this.#diskFaults.acquire(nodes, diskFault);
     for (const node of nodes) {
       this.#diskFailureHoldCounts.set(node, (this.#diskFailureHoldCounts.get(node) ?? 0) + 1);
       if (!isEnded(this.#host, node)) this.#nodesToRestartOnHalt.add(node);
@@ -145,7 +145,7 @@ export class Holds {
     };
     let release: ReleaseHold;
     try {
-      release = await this.#diskFaults.hold(nodes, trouble);
+      release = await this.#diskFaults.acquire(nodes, diskFault);
     } catch (error) {
       await releaseAfterError(recover, error);
       throw error;
@@ -157,21 +157,21 @@ export class Holds {
   }
 
   /** Keeps nodes paused or down until released. `end` brings a running node down and defaults to a crash. */
-  async keep(
+  async holdNodes(
     nodes: readonly NodeId[],
-    wanted: 'paused' | 'down',
+    requiredState: 'paused' | 'down',
     end: StopNode = (node) => this.#host.crash(node),
   ): Promise<ReleaseHold> {
-    const hold: NodeHold = { nodes, wantedState: wanted, end };
-    this.#nodes.add(hold);
+    const nodeHold: NodeHold = { nodes, wantedState: requiredState, end };
+    this.#nodes.add(nodeHold);
     const release: ReleaseHold = () => {
-      this.#nodes.delete(hold);
+      this.#nodes.delete(nodeHold);
       return this.#reconcileAll(nodes);
     };
     // A node that is suspended at a moment during its restart can never become ready, so stop the node without waiting
     // for the restart.
     const stuck = nodes.filter(
-      (node) => wanted === 'down' && this.atMoment.has(node) && this.#restartingNodes.has(node),
+      (node) => requiredState === 'down' && this.atMoment.has(node) && this.#restartingNodes.has(node),
     );
     try {
       if (stuck.length > 0) await forEachNode(stuck, async (node) => void (await end(node)));
@@ -184,19 +184,19 @@ export class Holds {
   }
 
   /** Returns the state that the faults of all lanes currently require of a node. */
-  wanted(node: NodeId): RequiredState {
-    let wanted: RequiredState = 'up';
+  requiredStateOf(node: NodeId): RequiredState {
+    let wantedState: RequiredState = 'up';
     for (const hold of this.#nodes) {
       if (!hold.nodes.includes(node)) continue;
       if (hold.wantedState === 'down') return 'down';
-      wanted = 'paused';
+      wantedState = 'paused';
     }
-    return wanted;
+    return wantedState;
   }
 
-  /** Runs the callback `look`, and delays all clock changes until it has finished. */
-  whileClocksStay<T>(look: () => Promise<T>): Promise<T> {
-    return this.#skews.withChangesBlocked(look);
+  /** Runs the callback `observe`, and delays all clock changes until it has finished. */
+  whileClocksStay<T>(observe: () => Promise<T>): Promise<T> {
+    return this.#skews.withChangesBlocked(observe);
   }
 
   /** Returns how many ms ahead of the true time a node's clock should be now, given the applied skew. */
@@ -205,20 +205,20 @@ export class Holds {
     return skew === undefined ? 0 : clockErrorAt(skew, this.#clock.now());
   }
 
-  /** Marks a node's data as possibly corrupt. Returns false, without marking, if that would exceed `most` nodes. */
-  markCorrupt(node: NodeId, most: number): boolean {
-    if (!this.#corruptedNodes.has(node) && this.#corruptedNodes.size >= most) return false;
+  /** Marks a node's data as possibly corrupt. Returns false, without marking, if that would exceed `maxNodes` nodes. */
+  markCorrupt(node: NodeId, maxNodes: number): boolean {
+    if (!this.#corruptedNodes.has(node) && this.#corruptedNodes.size >= maxNodes) return false;
     this.#corruptedNodes.add(node);
     return true;
   }
 
   /** Nodes whose data may have been corrupted in this run. */
-  get corrupted(): ReadonlySet<NodeId> {
+  get corruptedNodes(): ReadonlySet<NodeId> {
     return this.#corruptedNodes;
   }
 
   /** Marks a node's data as permanently corrupt, so that the node is allowed to halt. */
-  damaged(node: NodeId): void {
+  markDamaged(node: NodeId): void {
     this.#damagedNodes.add(node);
   }
 
@@ -278,18 +278,18 @@ export class Holds {
 
   async #changeState(node: NodeId): Promise<void> {
     const host = this.#host;
-    const wanted = this.wanted(node);
+    const requiredState = this.requiredStateOf(node);
     const state = host.state(node);
     if (state === 'halted' && this.mayHalt(node)) return;
     const isOurs = state === 'halted' && this.#nodesToRestartOnHalt.has(node);
     if ((state === 'halted' && !isOurs) || state === 'exited') {
       this.#touchedNodes.delete(node);
       this.#nodesToRestartOnHalt.delete(node);
-      if (wanted !== 'up') throw new Error(`${node} has exited unexpectedly (${state})`);
+      if (requiredState !== 'up') throw new Error(`${node} has exited unexpectedly (${state})`);
       return;
     }
     if (!isOurs && !this.mayHalt(node)) this.#nodesToRestartOnHalt.delete(node);
-    if (wanted === 'down') {
+    if (requiredState === 'down') {
       this.#touchedNodes.add(node);
       const hold = [...this.#nodes].find(
         ({ nodes, wantedState }) => wantedState === 'down' && nodes.includes(node),
@@ -307,8 +307,8 @@ export class Holds {
     }
     if (isOurs) this.#nodesToRestartOnHalt.delete(node);
     // Another lane stopped the node at a moment during the restart.
-    if (this.wanted(node) === 'down' && host.state(node) === 'down') return;
-    if (wanted === 'paused') {
+    if (this.requiredStateOf(node) === 'down' && host.state(node) === 'down') return;
+    if (requiredState === 'paused') {
       this.#touchedNodes.add(node);
       if (state !== 'paused') await host.pause(node);
       return;
@@ -322,9 +322,9 @@ export class Holds {
     await this.#host.skew(node, skew);
   }
 
-  async #setDiskFault(node: NodeId, trouble: DiskFault | null): Promise<void> {
+  async #setDiskFault(node: NodeId, diskFault: DiskFault | null): Promise<void> {
     if (this.#host.trouble === undefined) throw new Error('this host does not support disk faults');
-    await this.#host.trouble(node, trouble);
+    await this.#host.trouble(node, diskFault);
   }
 }
 
@@ -335,7 +335,9 @@ function isEnded(host: NemesisHost, node: NodeId): boolean {
 
 /** Calls `make` for all nodes concurrently. Waits for all calls, then rejects with every error if any failed. */
 async function forEachNode(nodes: readonly NodeId[], make: (node: NodeId) => Promise<void>): Promise<void> {
-  const failures = (await Promise.allSettled(nodes.map(make))).filter((each) => each.status === 'rejected');
+  const failures = (await Promise.allSettled(nodes.map(make))).filter(
+    (result) => result.status === 'rejected',
+  );
   if (failures.length === 0) return;
   throw new Error(failures.map(({ reason }) => errorText(reason)).join('; '), { cause: failures[0]!.reason });
 }

@@ -165,14 +165,17 @@ export interface NemesisHost {
    * Applies a disk fault, which survives restarts. With `null`, ends the fault and resolves once the node has received
    * all earlier failures, so a node that halts on a failure has halted by then.
    */
-  trouble?(node: NodeId, trouble: DiskFault | null): Promise<void>;
+  trouble?(node: NodeId, diskFault: DiskFault | null): Promise<void>;
   diskCounters?(node: NodeId): Promise<DiskCounters>;
   /**
-   * Flips one bit of a node's durable data. `where`, in [0, 1), is the position in all of the node's files,
+   * Flips one bit of a node's durable data. `relativePosition`, in [0, 1), is the position in all of the node's files,
    * concatenated in name order. The node must be down or halted, and sees the change when it next reads the file.
    * Resolves with the file and offset, or with undefined if the disk is empty.
    */
-  flip?(node: NodeId, where: number): Promise<{ readonly file: string; readonly offset: number } | undefined>;
+  flip?(
+    node: NodeId,
+    relativePosition: number,
+  ): Promise<{ readonly file: string; readonly offset: number } | undefined>;
   /** Runs a system action and resolves with its response. Rejects with `NothingToDo` if the action does not apply. */
   act?(node: NodeId, action: string): Promise<Json>;
 }
@@ -182,7 +185,7 @@ export interface PastPoint {
   /** The index of the first op that was recorded after that point, and the history's time in ns. */
   readonly position: { readonly index: number; readonly time: number };
   /** How long ago, in ms. */
-  readonly age: number;
+  readonly ageMs: number;
 }
 
 /** An action was skipped through no fault of the system: the desired state already holds, or there is no leader. */

@@ -15,4 +15,7 @@ export const faults = Object.values(faultsByName);
 export const shapes = Object.entries(shapesByName).map(([name, shape]) => ({ name, ...shape }));
 
 /** All named targets. */
-export const targets = Object.entries(targetsByName).map(([name, about]) => ({ name, about }));
+export const targets = Object.entries(targetsByName).map(([name, description]) => ({
+  name,
+  about: description,
+}));

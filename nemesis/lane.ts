@@ -57,12 +57,12 @@ interface LaneContext extends MomentSources {
 /** A node that has reached the fault's trigger point (a moment, such as a particular file operation). */
 interface ReachedMoment {
   readonly moment: Moment;
-  readonly held: HeldNode;
+  readonly heldNode: HeldNode;
   /**
    * When the wait for the moment began. Undefined if the node continued before the fault started; a replay must then
    * start the fault by time.
    */
-  readonly since: number | undefined;
+  readonly waitStartTime: number | undefined;
 }
 
 interface Injection {
@@ -72,9 +72,9 @@ interface Injection {
   /** The number of earlier faults of the lane. */
   readonly count: number;
   readonly trigger?: NodeId;
-  readonly reached?: ReachedMoment;
+  readonly reachedMoment?: ReachedMoment;
   /** Ends the fault early. */
-  readonly healed?: AbortSignal;
+  readonly healSignal?: AbortSignal;
 }
 
 export class Lane {
@@ -112,24 +112,24 @@ export class Lane {
         await this.#runFault(effect, () => until);
         continue;
       }
-      const held = await waitFor(moment, this.#context, this.#signal, faults[effect.fault].prolongsWait);
-      if (held === undefined)
+      const heldNode = await waitFor(moment, this.#context, this.#signal, faults[effect.fault].prolongsWait);
+      if (heldNode === undefined)
         return this.#recordSkipped(
           f,
           { replay: effect.about },
           await unreachedMomentText(moment, this.#context),
         );
-      if (!this.#allowsFaults) return held.release();
-      const reached = { moment, held, since: at };
+      if (!this.#allowsFaults) return heldNode.release();
+      const reachedMoment = { moment, heldNode, waitStartTime: at };
       try {
         this.#record('invoke', f, {
           replay: effect.about,
-          trigger: held.node,
-          moment: formatReachedMoment(reached),
+          trigger: heldNode.node,
+          moment: formatReachedMoment(reachedMoment),
         });
-        await this.#runFault(effect, (now) => now + until - at, { reached });
+        await this.#runFault(effect, (now) => now + until - at, { reachedMoment });
       } finally {
-        await held.release();
+        await heldNode.release();
       }
     }
   }
@@ -137,19 +137,19 @@ export class Lane {
   /** Chooses the targets of one fault, injects it, and heals it. */
   async inject(entry: NemesisEntry, injection: Injection): Promise<void> {
     const { host, holds, clients, clock, leaderRole = 'leader' } = this.#context;
-    const { duration, seed, count, trigger, reached, healed } = injection;
+    const { duration, seed, count, trigger, reachedMoment, healSignal } = injection;
     const f = `${entry.fault}.start`;
-    const asked = {
+    const requestedParameters = {
       ...parametersOf(entry),
       ...(duration < Infinity && { for: duration }),
       ...(trigger !== undefined && { trigger }),
-      ...(reached !== undefined && { moment: formatReachedMoment(reached) }),
+      ...(reachedMoment !== undefined && { moment: formatReachedMoment(reachedMoment) }),
     };
-    this.#record('invoke', f, asked);
+    this.#record('invoke', f, requestedParameters);
     let target: Awaited<ReturnType<typeof resolveFaultEffect>>;
     try {
       target = await resolveFaultEffect(entry, {
-        host: reached === undefined ? host : releaseIfUnresponsive(host, reached.held),
+        host: reachedMoment === undefined ? host : releaseIfUnresponsive(host, reachedMoment.heldNode),
         holds,
         clients,
         random: this.#randomStream(seed, `targets/${count}`),
@@ -159,12 +159,12 @@ export class Lane {
         leaderRole,
       });
     } catch (error) {
-      this.#record('info', f, asked, errorText(error));
+      this.#record('info', f, requestedParameters, errorText(error));
       return;
     }
     if ('skipped' in target) this.#record('ok', f, { skipped: target.skipped });
     else if (this.#signal.aborted) this.#record('ok', f, { skipped: 'the run was over' });
-    else if (healed?.aborted) this.#record('ok', f, { skipped: 'it was healed before it became active' });
+    else if (healSignal?.aborted) this.#record('ok', f, { skipped: 'it was healed before it became active' });
     else await this.#runFault(target.effect, (now) => now + duration, injection);
   }
 
@@ -176,12 +176,12 @@ export class Lane {
     const { clock, branching } = this.#context;
     let count = 0;
     for (let next = planned.next(); next.done !== true;) {
-      const { at, until } = next.value;
+      const { at, endTime } = next.value;
       // A slot that was drawn before a branch and starts after it is drawn again.
-      const branch = clock.now() + (branching?.untilNext ?? Infinity) + TIMER_TOLERANCE_MS;
+      const branch = clock.now() + (branching?.timeUntilNextBranch ?? Infinity) + TIMER_TOLERANCE_MS;
       await this.#sleepUntil(Math.min(at, branch));
       if (this.#isOver) return;
-      if (at <= branch) await this.inject(entry, { duration: until - at, seed, count: count++ });
+      if (at <= branch) await this.inject(entry, { duration: endTime - at, seed, count: count++ });
       next = planned.next(at <= branch ? undefined : branch);
     }
   }
@@ -198,36 +198,42 @@ export class Lane {
     const candidates = restrictToGroups(host, entry.among).nodes.map(nodeOf);
     let count = 0;
     do {
-      const since = after > 0 ? undefined : clock.now();
-      let reached: ReachedMoment | undefined;
+      const waitStartTime = after > 0 ? undefined : clock.now();
+      let reachedMoment: ReachedMoment | undefined;
       let trigger: NodeId | undefined;
       if (timing.kind === 'mark') trigger = await host.reached(timing.mark, this.#signal);
       else {
-        const held = await waitFor(
+        const heldNode = await waitFor(
           timing.moment,
           this.#context,
           this.#signal,
           faults[entry.fault].prolongsWait,
         );
-        reached = held && { moment: timing.moment, held, since };
-        trigger = held?.node;
+        reachedMoment = heldNode && { moment: timing.moment, heldNode, waitStartTime };
+        trigger = heldNode?.node;
       }
       if (trigger === undefined) break;
       // If the node that reached the mark or moment is not in `among`, release that node and keep waiting.
       if (entry.among !== undefined && isForTrigger && !candidates.includes(trigger)) {
-        await reached?.held.release();
+        await reachedMoment?.heldNode.release();
         continue;
       }
       try {
         if (after > 0) {
-          if (reached) await reached.held.release();
+          if (reachedMoment) await reachedMoment.heldNode.release();
           await this.#sleepUntil(clock.now() + after);
         }
         if (!this.#allowsFaults) return;
         const duration = randomDuration(timing.for, times);
-        await this.inject(entry, { duration, seed, count: count++, trigger, ...(reached && { reached }) });
+        await this.inject(entry, {
+          duration,
+          seed,
+          count: count++,
+          trigger,
+          ...(reachedMoment && { reachedMoment }),
+        });
       } finally {
-        if (reached) await reached.held.release();
+        if (reachedMoment) await reachedMoment.heldNode.release();
       }
       await this.#sleepUntil(clock.now() + randomDuration(every, times));
     } while (!this.#signal.aborted);
@@ -243,57 +249,67 @@ export class Lane {
   async #runFault(
     effect: Effect,
     until: (now: number) => number,
-    { healed, reached }: Pick<Injection, 'healed' | 'reached'> = {},
+    { healSignal, reachedMoment }: Pick<Injection, 'healSignal' | 'reachedMoment'> = {},
   ): Promise<void> {
     const { host, holds, clients, clock, time, onFault } = this.#context;
     const at = clock.now();
     const duration = Math.max(0, Math.min(until(at), time) - at);
     // A node that another fault is shutting down must finish first, because changes to one node are serialized.
-    if (reached && (faults[effect.fault].needsRunningNode || holds.wanted(reached.held.node) === 'down'))
-      await reached.held.release();
-    else if (reached) holds.atMoment.add(reached.held.node);
+    if (
+      reachedMoment &&
+      (faults[effect.fault].needsRunningNode || holds.requiredStateOf(reachedMoment.heldNode.node) === 'down')
+    )
+      await reachedMoment.heldNode.release();
+    else if (reachedMoment) holds.atMoment.add(reachedMoment.heldNode.node);
     if (effect.fault === 'do') for (const node of effect.nodes) this.#context.actions.add(node);
     let active: ActiveFault;
     try {
-      active = await startFault(effect, { host, holds, clients, clock, duration, waiting: reached?.held });
+      active = await startFault(effect, {
+        host,
+        holds,
+        clients,
+        clock,
+        duration,
+        heldNode: reachedMoment?.heldNode,
+      });
     } catch (error) {
       this.#record('info', `${effect.fault}.start`, { about: effect.about }, errorText(error));
       return;
     } finally {
-      if (reached) holds.atMoment.delete(reached.held.node);
+      if (reachedMoment) holds.atMoment.delete(reachedMoment.heldNode.node);
     }
     const onset = host.onsetOf?.(effect.fault, effect.fault === 'partition' ? effect.links : active.targets);
     // An earlier onset belongs to another lane's fault on the same nodes.
-    const isLate = onset !== undefined && onset.age < clock.now() - at;
+    const isLate = onset !== undefined && onset.ageMs < clock.now() - at;
     this.#record('ok', `${effect.fault}.start`, {
       about: effect.about,
       targets: active.targets,
       ...(isLate && { since: onset.position }),
       ...(effect.fault === 'partition' && { links: effect.links.map(linkText) }),
       ...(active.mayHalt !== undefined && { mayHalt: active.mayHalt }),
-      ...(reached !== undefined && { moment: formatReachedMoment(reached) }),
+      ...(reachedMoment !== undefined && { moment: formatReachedMoment(reachedMoment) }),
     });
-    if (reached && !faults[effect.fault].prolongsWait) await reached.held.release();
-    const end = Math.min(until(clock.now() - (isLate ? onset.age : 0)), time);
-    await clock.sleepUntil(end, healed ? AbortSignal.any([this.#signal, healed]) : this.#signal);
+    if (reachedMoment && !faults[effect.fault].prolongsWait) await reachedMoment.heldNode.release();
+    const end = Math.min(until(clock.now() - (isLate ? onset.ageMs : 0)), time);
+    await clock.sleepUntil(end, healSignal ? AbortSignal.any([this.#signal, healSignal]) : this.#signal);
     const stop = `${effect.fault}.stop`;
     this.#record('invoke', stop);
-    const over = clock.now();
+    const endTime = clock.now();
     let failure: string | undefined;
     try {
       await active.stop();
     } catch (error) {
       failure = errorText(error);
     }
-    const when =
-      reached?.since === undefined
-        ? { at, until: over }
+    const period =
+      reachedMoment?.waitStartTime === undefined
+        ? { at, until: endTime }
         : {
-            at: reached.since,
-            until: reached.since + duration,
-            on: { ...reached.moment, node: reached.held.node },
+            at: reachedMoment.waitStartTime,
+            until: reachedMoment.waitStartTime + duration,
+            on: { ...reachedMoment.moment, node: reachedMoment.heldNode.node },
           };
-    onFault({ lane: this.#name, ...when, effect });
+    onFault({ lane: this.#name, ...period, effect });
     const { observed, idle, evidence } = active.observe();
     this.#record(
       failure === undefined ? 'ok' : 'info',
@@ -336,6 +352,6 @@ export class Lane {
 }
 
 /** Formats the exact operation: `before sync wal/0.wal on n1`. */
-function formatReachedMoment({ moment, held: { node, at } }: ReachedMoment): string {
+function formatReachedMoment({ moment, heldNode: { node, at } }: ReachedMoment): string {
   return `${heldPointText(moment, at)} on ${node}`;
 }

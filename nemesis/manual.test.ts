@@ -10,31 +10,36 @@ const alwaysTiming = { kind: 'always' } as const;
 
 /** Runs the nemesis while a user starts and heals manual faults at the given times, in ms. */
 async function runWithManualFaults(
-  scene: NemesisFixture,
-  steps: readonly (readonly [at: number, step: (hand: ManualFaults) => void])[],
+  fixture: NemesisFixture,
+  steps: readonly (readonly [at: number, step: (manualFaults: ManualFaults) => void])[],
   entries = [crashEntry('n3', clockTiming(9999, 500, 300))],
 ): ReturnType<NemesisFixture['run']> {
-  let hand: ManualFaults | undefined;
+  let manualFaults: ManualFaults | undefined;
   const done = (async () => {
     for (const [at, step] of steps) {
-      await scene.clock.sleepUntil(at, scene.abort.signal);
-      step(hand!);
+      await fixture.clock.sleepUntil(at, fixture.abort.signal);
+      step(manualFaults!);
     }
   })();
-  const run = runNemesis({ ...scene.context, entries, seed: 1, onManualFaults: (given) => (hand = given) });
-  const [happened] = await scene.clock.run(Promise.all([run, done]));
+  const run = runNemesis({
+    ...fixture.context,
+    entries,
+    seed: 1,
+    onManualFaults: (controls) => (manualFaults = controls),
+  });
+  const [happened] = await fixture.clock.run(Promise.all([run, done]));
   return happened;
 }
 
 test('a manual fault is recorded, observed and healed like any other, as its own nemesis entry', async () => {
-  const scene = new NemesisFixture(4000, 3);
-  const happened = await runWithManualFaults(scene, [
-    [1000, (hand) => expect(hand.start(pauseNodeEntry('n2', alwaysTiming))).toBe(true)],
-    [1500, (hand) => expect(hand.start(pauseNodeEntry('n1', alwaysTiming))).toBe(false)],
-    [2000, (hand) => hand.heal()],
-    [2500, (hand) => hand.start(partitionEntry(alwaysTiming, { target: { node: 'n1' } }))],
+  const fixture = new NemesisFixture(4000, 3);
+  const happened = await runWithManualFaults(fixture, [
+    [1000, (manualFaults) => expect(manualFaults.start(pauseNodeEntry('n2', alwaysTiming))).toBe(true)],
+    [1500, (manualFaults) => expect(manualFaults.start(pauseNodeEntry('n1', alwaysTiming))).toBe(false)],
+    [2000, (manualFaults) => manualFaults.heal()],
+    [2500, (manualFaults) => manualFaults.start(partitionEntry(alwaysTiming, { target: { node: 'n1' } }))],
   ]);
-  const byHand = scene.transcript().filter((line) => line.includes('nemesis-hand'));
+  const byHand = fixture.transcript().filter((line) => line.includes('nemesis-hand'));
   expect(`\n${byHand.join('\n')}\n`).toBe(`
 1000 nemesis-hand invoke pause.start {"target":"n2"}
 1001 nemesis-hand ok pause.start {"about":"n2","targets":["n2"]}
@@ -45,7 +50,7 @@ test('a manual fault is recorded, observed and healed like any other, as its own
 4000 nemesis-hand invoke partition.stop
 4001 nemesis-hand ok partition.stop {"observed":true,"evidence":{"links":4,"carried":10004,"idle":0,"offered":5996,"delivered":0}}
 `);
-  scene.expectHealed();
+  fixture.expectHealed();
   expect(happened.map(({ lane, at, until }) => [lane, at, until])).toEqual([
     [0, 300, 801],
     ['hand', 1000, 2000],
@@ -57,12 +62,12 @@ test('a manual fault is recorded, observed and healed like any other, as its own
   const parsed = parseSchedule(text);
   if ('problem' in parsed) throw new Error(parsed.problem);
   const again = new NemesisFixture(4000, 3);
-  const offered: ManualFaults[] = [];
+  const offeredFaults: ManualFaults[] = [];
   const replayed = await again.clock.run(
     runSchedule({
       ...again.context,
       schedule: parsed.schedule,
-      onManualFaults: (hand) => offered.push(hand),
+      onManualFaults: (manualFaults) => offeredFaults.push(manualFaults),
     }),
   );
   expect(replayed.map(({ lane, effect }) => [lane, effect.fault])).toEqual([
@@ -71,36 +76,36 @@ test('a manual fault is recorded, observed and healed like any other, as its own
     ['hand', 'partition'],
   ]);
   expect(again.transcript().filter((line) => line.includes('nemesis-hand'))).toHaveLength(8);
-  expect(offered).toEqual([]);
+  expect(offeredFaults).toEqual([]);
   again.expectHealed();
 });
 
 test('a manual fault that is healed while it waits for a leader never starts', async () => {
-  const scene = new NemesisFixture(6000, 3);
-  scene.host.leader = undefined;
+  const fixture = new NemesisFixture(6000, 3);
+  fixture.host.leader = undefined;
   const leader = partitionEntry(alwaysTiming, { shape: 'isolate-leader' });
-  await runWithManualFaults(scene, [
-    [1000, (hand) => hand.start(leader)],
-    [1500, (hand) => hand.heal()],
-    [1600, () => (scene.host.leader = 'n1')],
+  await runWithManualFaults(fixture, [
+    [1000, (manualFaults) => manualFaults.start(leader)],
+    [1500, (manualFaults) => manualFaults.heal()],
+    [1600, () => (fixture.host.leader = 'n1')],
   ]);
-  expect(scene.records.filter(({ process }) => process === 'nemesis-hand')).toMatchObject([
+  expect(fixture.records.filter(({ process }) => process === 'nemesis-hand')).toMatchObject([
     { type: 'invoke', f: 'partition.start' },
     { type: 'ok', f: 'partition.start', value: { skipped: 'it was healed before it became active' } },
   ]);
-  scene.expectHealed();
+  fixture.expectHealed();
 });
 
 test('healing without a manual fault changes nothing', async () => {
-  const scene = new NemesisFixture(2000, 3);
-  await runWithManualFaults(scene, [[1000, (hand) => hand.heal()]]);
-  expect(scene.transcript().some((line) => line.includes('nemesis-hand'))).toBe(false);
-  scene.expectHealed();
+  const fixture = new NemesisFixture(2000, 3);
+  await runWithManualFaults(fixture, [[1000, (manualFaults) => manualFaults.heal()]]);
+  expect(fixture.transcript().some((line) => line.includes('nemesis-hand'))).toBe(false);
+  fixture.expectHealed();
 });
 
 test('`onLinks` receives the broken links at every change, from the first to the last', async () => {
-  const scene = new NemesisFixture(3000, 3);
-  const told: (readonly BrokenLink[])[] = [];
+  const fixture = new NemesisFixture(3000, 3);
+  const reports: (readonly BrokenLink[])[] = [];
   const entries = [
     partitionEntry(clockTiming(9999, 1000, 1000), { target: { node: 'n1' }, direction: 'out' }),
     {
@@ -111,10 +116,10 @@ test('`onLinks` receives the broken links at every change, from the first to the
       timing: clockTiming(9999, 1000, 1500),
     } as const,
   ];
-  await scene.clock.run(
-    runNemesis({ ...scene.context, entries, seed: 1, onLinks: (links) => told.push(links) }),
+  await fixture.clock.run(
+    runNemesis({ ...fixture.context, entries, seed: 1, onLinks: (links) => reports.push(links) }),
   );
-  const texts = told.map((links) =>
+  const texts = reports.map((links) =>
     links.map(({ link, cut, shape }) => `${linkText(link)}${cut ? ` ${cut}` : ''}${shape ? ' slow' : ''}`),
   );
   const slow = ['n2→n1', 'n2→n3', 'n3→n1', 'n3→n2'].map((link) => `${link} slow`);

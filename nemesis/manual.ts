@@ -17,7 +17,7 @@ export interface ManualFaults {
 export interface ManualFault {
   readonly entry: NemesisEntry;
   /** Aborts when the fault should be healed. */
-  readonly healed: AbortSignal;
+  readonly healSignal: AbortSignal;
 }
 
 /** Passes manual faults to their lane, one at a time. */
@@ -28,7 +28,7 @@ export class ManualFaultQueue implements ManualFaults {
   start(entry: NemesisEntry): boolean {
     if (this.#activeFault !== undefined) return false;
     const heal = new AbortController();
-    this.#activeFault = { entry, heal, healed: heal.signal };
+    this.#activeFault = { entry, heal, healSignal: heal.signal };
     this.#onArrival();
     return true;
   }
@@ -38,7 +38,7 @@ export class ManualFaultQueue implements ManualFaults {
   }
 
   /** Resolves with the next requested fault, or with undefined if `signal` aborts first. */
-  async next(signal: AbortSignal): Promise<ManualFault | undefined> {
+  async waitForFault(signal: AbortSignal): Promise<ManualFault | undefined> {
     if (this.#activeFault === undefined && !signal.aborted) {
       await new Promise<void>((resolve) => {
         this.#onArrival = () => {
@@ -52,7 +52,7 @@ export class ManualFaultQueue implements ManualFaults {
   }
 
   /** Marks the current fault as ended, so that another can start. */
-  done(): void {
+  endActiveFault(): void {
     this.#activeFault = undefined;
   }
 }

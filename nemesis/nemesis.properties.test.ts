@@ -96,19 +96,19 @@ const entries = fc.array(fc.oneof(entry, degradationEntry), { maxLength: 5 });
 test('any combination of nemesis entries takes effect, composes correctly and ends with all faults healed', async () => {
   await fc.assert(
     fc.asyncProperty(entries, fc.integer(), async (entries, seed) => {
-      const scene = new NemesisFixture(3000);
-      const happened = await scene.run(entries, seed);
-      scene.expectHealed();
-      expect(scene.records.filter(({ type }) => type === 'info')).toEqual([]);
+      const fixture = new NemesisFixture(3000);
+      const happened = await fixture.run(entries, seed);
+      fixture.expectHealed();
+      expect(fixture.records.filter(({ type }) => type === 'info')).toEqual([]);
       for (const { at, until } of happened) expect(until).toBeGreaterThanOrEqual(at);
       // Overlapping faults must not make each other look ineffective, unless no traffic could flow.
-      const unobserved = scene.records.filter(
+      const unobserved = fixture.records.filter(
         ({ f, value }) =>
           memberNamed(value, 'observed') === false &&
           memberNamed(value, 'idle') !== true &&
           f !== 'delay.stop',
       );
-      expect(unobserved, scene.transcript().join('\n')).toEqual([]);
+      expect(unobserved, fixture.transcript().join('\n')).toEqual([]);
     }),
     { numRuns: caseCount(60) },
   );
@@ -117,13 +117,13 @@ test('any combination of nemesis entries takes effect, composes correctly and en
 test('after a run is aborted at any time, all faults are healed promptly', async () => {
   await fc.assert(
     fc.asyncProperty(entries, fc.integer(), fc.integer({ min: 0, max: 3000 }), async (entries, seed, at) => {
-      const scene = new NemesisFixture(3000);
-      const over = new AbortController();
-      void scene.clock.sleepUntil(at, over.signal).then(() => scene.abort.abort());
-      await scene.run(entries, seed);
-      over.abort();
-      scene.expectHealed();
-      expect(scene.clock.now()).toBeLessThan(at + 1000);
+      const fixture = new NemesisFixture(3000);
+      const endController = new AbortController();
+      void fixture.clock.sleepUntil(at, endController.signal).then(() => fixture.abort.abort());
+      await fixture.run(entries, seed);
+      endController.abort();
+      fixture.expectHealed();
+      expect(fixture.clock.now()).toBeLessThan(at + 1000);
     }),
     { numRuns: caseCount(60) },
   );
@@ -154,16 +154,16 @@ test('if the host intermittently fails to apply or heal faults, each failure is 
       fc.integer(),
       fc.array(change, { maxLength: 3 }),
       async (entries, seed, changes) => {
-        const scene = new NemesisFixture(3000);
+        const fixture = new NemesisFixture(3000);
         for (const name of changes)
-          scene.host.failingChanges.set(name, (scene.host.failingChanges.get(name) ?? 0) + 1);
-        const asked = new Map(scene.host.failingChanges);
-        await scene.run(entries, seed);
-        scene.expectHealed();
-        const refused = [...asked].some(
-          ([name, times]) => (scene.host.failingChanges.get(name) ?? 0) < times,
+          fixture.host.failingChanges.set(name, (fixture.host.failingChanges.get(name) ?? 0) + 1);
+        const plannedFailures = new Map(fixture.host.failingChanges);
+        await fixture.run(entries, seed);
+        fixture.expectHealed();
+        const refused = [...plannedFailures].some(
+          ([name, times]) => (fixture.host.failingChanges.get(name) ?? 0) < times,
         );
-        const recorded = scene.records.some(({ error }) => error?.includes('refused'));
+        const recorded = fixture.records.some(({ error }) => error?.includes('refused'));
         // A refused crash is not recorded if the node halts at the same time, which some faults allow.
         const mayHalt = entries.some(
           (entry) => entry.fault === 'flip' || (entry.fault === 'disk' && entry.trouble !== 'slow'),
@@ -182,12 +182,12 @@ test('a recorded fault schedule replays with the same nodes, links and times, al
       const parsed = parseSchedule(JSON.stringify(happened));
       if ('problem' in parsed) throw new Error(parsed.problem);
       expect(parsed.schedule).toEqual(happened);
-      const scene = new NemesisFixture(3000);
-      const again = await scene.replay(parsed.schedule);
-      scene.expectHealed();
-      expect(again.length).toBe(happened.length);
+      const fixture = new NemesisFixture(3000);
+      const replayed = await fixture.replay(parsed.schedule);
+      fixture.expectHealed();
+      expect(replayed.length).toBe(happened.length);
       for (const [lane] of entries.entries()) {
-        const [was, is] = [happened, again].map((faults) => faults.filter((fault) => fault.lane === lane));
+        const [was, is] = [happened, replayed].map((faults) => faults.filter((fault) => fault.lane === lane));
         expect(is!.map(({ effect }) => effect)).toEqual(was!.map(({ effect }) => effect));
         for (const [index, { at, until }] of was!.entries()) {
           // Allow some drift: a lane's next fault waits for the previous one to end, and each change takes time.

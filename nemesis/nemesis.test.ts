@@ -15,13 +15,13 @@ import {
 } from './testing/scene.ts';
 
 test('the nemesis records its faults in the history', async () => {
-  const scene = new NemesisFixture(4000, 3);
-  const happened = await scene.run([
+  const fixture = new NemesisFixture(4000, 3);
+  const happened = await fixture.run([
     partitionEntry(clockTiming(1000, 500, 1000), { target: 'leader', direction: 'out' }),
     pauseNodeEntry('n2', clockTiming(9999, 1000, 1200)),
     crashEntry('n2', clockTiming(9999, 1000, 1700)),
   ]);
-  expect(`\n${scene.transcript().slice(0, 13).join('\n')}\n`).toBe(`
+  expect(`\n${fixture.transcript().slice(0, 13).join('\n')}\n`).toBe(`
 1000 nemesis-0 invoke partition.start {"shape":"one","direction":"out","mode":"stall","target":"leader","for":500}
 1001 nemesis-0 ok partition.start {"about":"n1 ↛ n2 n3","targets":["n1"],"links":["n1→n2","n1→n3"]}
 1200 nemesis-1 invoke pause.start {"target":"n2","for":1000}
@@ -36,7 +36,7 @@ test('the nemesis records its faults in the history', async () => {
 2201 nemesis-1 ok pause.stop {"observed":true,"evidence":{"states":{"n2":"paused"},"asked":1,"answered":[]}}
 2501 nemesis-0 invoke partition.stop
 `);
-  scene.expectHealed();
+  fixture.expectHealed();
   expect(happened.map(({ lane, at }) => [lane, at])).toEqual([
     [0, 1000],
     [1, 1200],
@@ -47,16 +47,16 @@ test('the nemesis records its faults in the history', async () => {
 });
 
 test('with two overlapping partitions, each link is healed when neither cuts it', async () => {
-  const scene = new NemesisFixture(5000);
+  const fixture = new NemesisFixture(5000);
   const watched = (async () => {
     const seen: string[][] = [];
     for (const at of [1500, 2500, 3500]) {
-      await scene.clock.sleepUntil(at, scene.abort.signal);
-      seen.push(scene.host.cuts());
+      await fixture.clock.sleepUntil(at, fixture.abort.signal);
+      seen.push(fixture.host.cuts());
     }
     return seen;
   })();
-  await scene.run([
+  await fixture.run([
     partitionEntry(clockTiming(9999, 2000, 1000), { target: { node: 'n1' } }),
     partitionEntry(clockTiming(9999, 2000, 2000), { target: { node: 'n2' } }),
   ]);
@@ -66,51 +66,51 @@ test('with two overlapping partitions, each link is healed when neither cuts it'
   expect(second!.length).toBe(8);
   expect(second!.every((link) => link.includes('n2'))).toBe(true);
   expect(second).toContain('n1→n2');
-  scene.expectHealed();
+  fixture.expectHealed();
 });
 
 test('a delay with `always` is active for the whole run, and healed at its end', async () => {
-  const scene = new NemesisFixture(3000);
-  await scene.run([{ fault: 'delay', links: 'clients', delay: 5, jitter: 5, timing: { kind: 'always' } }]);
-  expect(scene.recordsOf('ok', 'delay.start')[0]).toMatchObject({
+  const fixture = new NemesisFixture(3000);
+  await fixture.run([{ fault: 'delay', links: 'clients', delay: 5, jitter: 5, timing: { kind: 'always' } }]);
+  expect(fixture.recordsOf('ok', 'delay.start')[0]).toMatchObject({
     at: 1,
     value: { about: 'links of clients +5–10 ms' },
   });
-  expect(scene.recordsOf('invoke', 'delay.stop')[0]!.at).toBe(3000);
-  expect(scene.recordsOf('ok', 'delay.stop')[0]).toMatchObject({
+  expect(fixture.recordsOf('invoke', 'delay.stop')[0]!.at).toBe(3000);
+  expect(fixture.recordsOf('ok', 'delay.stop')[0]).toMatchObject({
     value: { observed: true, evidence: { links: 10 } },
   });
-  scene.expectHealed();
+  fixture.expectHealed();
 });
 
 test('a crash with a duration of zero restarts the node at once', async () => {
-  const scene = new NemesisFixture(2000);
-  await scene.run([crashEntry('n3', clockTiming(1000, 0, 1000))]);
-  expect(scene.host.log).toEqual(['1001 crash n3', '1002 restart n3']);
-  expect(scene.recordsOf('ok', 'crash.stop')[0]!.value).toEqual({
+  const fixture = new NemesisFixture(2000);
+  await fixture.run([crashEntry('n3', clockTiming(1000, 0, 1000))]);
+  expect(fixture.host.log).toEqual(['1001 crash n3', '1002 restart n3']);
+  expect(fixture.recordsOf('ok', 'crash.stop')[0]!.value).toEqual({
     observed: true,
     evidence: { killed: { n3: 'down' }, after: { n3: 'up' } },
   });
-  scene.expectHealed();
+  fixture.expectHealed();
 });
 
 test('a nemesis with many entries does not leak event listeners', async () => {
   const warnings: string[] = [];
   const hear = (warning: Error): void => void warnings.push(warning.message);
   process.on('warning', hear);
-  const scene = new NemesisFixture(2000);
-  const marked: NemesisEntry = {
+  const fixture = new NemesisFixture(2000);
+  const markedEntry: NemesisEntry = {
     ...partitionEntry(clockTiming(0, 0)),
     timing: { kind: 'mark', mark: 'm', every: fixedSpan(0), for: fixedSpan(1) },
   };
-  await scene.run(
+  await fixture.run(
     Array.from({ length: 60 }, (_, index) =>
-      index % 2 === 0 ? marked : pauseNodeEntry('n1', clockTiming(100, 10)),
+      index % 2 === 0 ? markedEntry : pauseNodeEntry('n1', clockTiming(100, 10)),
     ),
   );
   process.off('warning', hear);
   expect(warnings).toEqual([]);
-  scene.expectHealed();
+  fixture.expectHealed();
 });
 
 describe('a fault that waits for a mark', () => {
@@ -121,150 +121,151 @@ describe('a fault that waits for a mark', () => {
   };
 
   test('a fault triggered by a coverage mark hits the node that reached the mark, and then ignores the mark for a while', async () => {
-    const scene = new NemesisFixture(6000);
+    const fixture = new NemesisFixture(6000);
     for (const [at, node] of [
       [500, 'n4'],
       [1000, 'n1'], // ignored: too soon after the previous fault
       [2000, 'n2'],
     ] as const) {
-      void scene.clock.sleep(at).then(() => scene.host.mark('voted', node));
+      void fixture.clock.sleep(at).then(() => fixture.host.mark('voted', node));
     }
-    await scene.run([onMark]);
-    expect(scene.host.log).toEqual(['501 crash n4', '702 restart n4', '2001 crash n2', '2202 restart n2']);
-    expect(memberNamed(scene.recordsOf('invoke', 'crash.start')[0]!.value, 'trigger')).toBe('n4');
-    scene.expectHealed();
+    await fixture.run([onMark]);
+    expect(fixture.host.log).toEqual(['501 crash n4', '702 restart n4', '2001 crash n2', '2202 restart n2']);
+    expect(memberNamed(fixture.recordsOf('invoke', 'crash.start')[0]!.value, 'trigger')).toBe('n4');
+    fixture.expectHealed();
   });
 
   test('a fault triggered by a coverage mark is skipped with a reason if no node reaches the mark', async () => {
-    const scene = new NemesisFixture(3000);
-    await scene.run([onMark]);
-    expect(scene.recordsOf('ok', 'crash.start')[0]).toMatchObject({
+    const fixture = new NemesisFixture(3000);
+    await fixture.run([onMark]);
+    expect(fixture.recordsOf('ok', 'crash.start')[0]).toMatchObject({
       at: 3000,
       value: { skipped: 'no node reached voted' },
     });
-    expect(scene.recordsOf('invoke', 'crash.stop')).toEqual([]);
-    scene.expectHealed();
+    expect(fixture.recordsOf('invoke', 'crash.stop')).toEqual([]);
+    fixture.expectHealed();
   });
 });
 
 test('a fault without a target is skipped, with the reason', async () => {
-  const scene = new NemesisFixture(6000, 3);
-  scene.host.leader = undefined;
-  scene.host.halt('n3');
-  await scene.run([
+  const fixture = new NemesisFixture(6000, 3);
+  fixture.host.leader = undefined;
+  fixture.host.halt('n3');
+  await fixture.run([
     partitionEntry(clockTiming(9999, 100, 500), { shape: 'isolate-leader' }),
     pauseNodeEntry('n3', clockTiming(9999, 100, 500)),
     partitionEntry(clockTiming(9999, 100, 500), { shape: 'minority-third' }),
   ]);
-  const skipped = [...scene.recordsOf('ok', 'partition.start'), ...scene.recordsOf('ok', 'pause.start')].map(
-    ({ value }) => memberNamed(value, 'skipped'),
-  );
+  const skipped = [
+    ...fixture.recordsOf('ok', 'partition.start'),
+    ...fixture.recordsOf('ok', 'pause.start'),
+  ].map(({ value }) => memberNamed(value, 'skipped'));
   expect(skipped.sort()).toEqual(['n3 is halted', 'no minority-third of 3 nodes', 'no node leads']);
-  expect(scene.records.filter(({ f }) => f.endsWith('.stop'))).toEqual([]);
+  expect(fixture.records.filter(({ f }) => f.endsWith('.stop'))).toEqual([]);
 });
 
 describe('a fault that did not take effect is detected', () => {
   test('a partition is reported as having no observed effect if bytes cross a cut link', async () => {
-    const scene = new NemesisFixture(3000);
-    scene.host.leaksCutLinks = true;
-    await scene.run([partitionEntry(clockTiming(9999, 1000, 1000), { shape: 'link' })]);
-    const { value } = scene.recordsOf('ok', 'partition.stop')[0]!;
+    const fixture = new NemesisFixture(3000);
+    fixture.host.leaksCutLinks = true;
+    await fixture.run([partitionEntry(clockTiming(9999, 1000, 1000), { shape: 'link' })]);
+    const { value } = fixture.recordsOf('ok', 'partition.stop')[0]!;
     expect(value).toMatchObject({ observed: false, evidence: { links: 1, offered: 1000, delivered: 1000 } });
-    scene.expectHealed();
+    fixture.expectHealed();
   });
 
   test('a pause is reported as having no observed effect if the paused node answers', async () => {
-    const scene = new NemesisFixture(3000);
-    scene.host.answersWhilePaused = true;
-    await scene.run([pauseNodeEntry('n1', clockTiming(9999, 1000, 1000))]);
-    expect(scene.recordsOf('ok', 'pause.stop')[0]!.value).toMatchObject({
+    const fixture = new NemesisFixture(3000);
+    fixture.host.answersWhilePaused = true;
+    await fixture.run([pauseNodeEntry('n1', clockTiming(9999, 1000, 1000))]);
+    expect(fixture.recordsOf('ok', 'pause.stop')[0]!.value).toMatchObject({
       observed: false,
       evidence: { answered: ['n1'] },
     });
-    scene.expectHealed();
+    fixture.expectHealed();
   });
 
   test('a partition is reported as having no observed effect if the link counters cannot be read', async () => {
-    const scene = new NemesisFixture(3000);
-    scene.host.failingChanges.set('counters ', 99);
-    await scene.run([halvesPartition(clockTiming(9999, 1000, 1000))]);
-    expect(scene.recordsOf('ok', 'partition.stop')[0]!.value).toEqual({
+    const fixture = new NemesisFixture(3000);
+    fixture.host.failingChanges.set('counters ', 99);
+    await fixture.run([halvesPartition(clockTiming(9999, 1000, 1000))]);
+    expect(fixture.recordsOf('ok', 'partition.stop')[0]!.value).toEqual({
       observed: false,
       evidence: { error: 'counters refused' },
     });
-    scene.expectHealed();
+    fixture.expectHealed();
   });
 });
 
 describe('a host that fails', () => {
   test('a fault whose start fails is recorded, undone and tried again next time', async () => {
-    const scene = new NemesisFixture(6000);
-    scene.host.failingChanges.set('crash n2', 1);
-    await scene.run([{ fault: 'crash', target: 'all', timing: clockTiming(2000, 500) }]);
-    expect(scene.recordsOf('info', 'crash.start')).toMatchObject([{ at: 2002, error: 'crash refused' }]);
-    expect(scene.recordsOf('ok', 'crash.start').length).toBe(1);
-    expect(scene.recordsOf('ok', 'crash.stop').length).toBe(1);
-    scene.expectHealed();
+    const fixture = new NemesisFixture(6000);
+    fixture.host.failingChanges.set('crash n2', 1);
+    await fixture.run([{ fault: 'crash', target: 'all', timing: clockTiming(2000, 500) }]);
+    expect(fixture.recordsOf('info', 'crash.start')).toMatchObject([{ at: 2002, error: 'crash refused' }]);
+    expect(fixture.recordsOf('ok', 'crash.start').length).toBe(1);
+    expect(fixture.recordsOf('ok', 'crash.stop').length).toBe(1);
+    fixture.expectHealed();
   });
 
   test('a failure to heal a fault is recorded, and healing is retried at the end of the run', async () => {
-    const scene = new NemesisFixture(3000);
-    scene.host.failingChanges.set('restart n1', 2);
-    await scene.run([crashEntry('n1', clockTiming(9999, 500, 1000))]);
-    expect(scene.recordsOf('info', 'crash.stop')).toMatchObject([
+    const fixture = new NemesisFixture(3000);
+    fixture.host.failingChanges.set('restart n1', 2);
+    await fixture.run([crashEntry('n1', clockTiming(9999, 500, 1000))]);
+    expect(fixture.recordsOf('info', 'crash.stop')).toMatchObject([
       { error: 'restart refused', value: { observed: false } },
     ]);
-    scene.expectHealed();
+    fixture.expectHealed();
   });
 
   test('a fault that cannot be healed is reported', async () => {
-    const scene = new NemesisFixture(3000);
-    scene.host.failingChanges.set('heal', 99);
-    const happened = await scene.run([
+    const fixture = new NemesisFixture(3000);
+    fixture.host.failingChanges.set('heal', 99);
+    const happened = await fixture.run([
       halvesPartition(clockTiming(9999, 500, 1000)),
       pauseNodeEntry('n1', clockTiming(9999, 500, 1200)),
     ]);
-    expect(scene.records.at(-1)).toMatchObject({
+    expect(fixture.records.at(-1)).toMatchObject({
       process: 'nemesis',
       type: 'info',
       f: 'heal',
       value: { settled: false },
       error: 'heal refused',
     });
-    expect(scene.host.state('n1')).toBe('up');
+    expect(fixture.host.state('n1')).toBe('up');
     expect(happened.length).toBe(2);
   });
 
   test('a host that never answers does not keep the run from ending', async () => {
-    const scene = new NemesisFixture(3000);
-    scene.host.hangingChanges.add('restart');
-    await scene.run([
+    const fixture = new NemesisFixture(3000);
+    fixture.host.hangingChanges.add('restart');
+    await fixture.run([
       crashEntry('n1', clockTiming(9999, 500, 1000)),
       halvesPartition(clockTiming(9999, 500, 1000)),
     ]);
-    expect(scene.recordsOf('info', 'crash.stop')[0]!.error).toBe('restarting n1 was not done within 30 s');
-    expect(scene.records.at(-1)!.error).toBe('restarting n1 was not done within 30 s');
-    expect(scene.host.cuts()).toEqual([]);
-    expect(scene.clock.now()).toBeLessThan(200_000);
+    expect(fixture.recordsOf('info', 'crash.stop')[0]!.error).toBe('restarting n1 was not done within 30 s');
+    expect(fixture.records.at(-1)!.error).toBe('restarting n1 was not done within 30 s');
+    expect(fixture.host.cuts()).toEqual([]);
+    expect(fixture.clock.now()).toBeLessThan(200_000);
   });
 
   test('renumbering the nemesis entries does not change which random faults are generated', async () => {
     const effectsFrom = async (firstLane: number) => {
-      const scene = new NemesisFixture(30_000);
+      const fixture = new NemesisFixture(30_000);
       const entries = [halvesPartition(clockTiming(2000, 500))];
-      const faults = await scene.clock.run(runNemesis({ ...scene.context, seed: 1, entries, firstLane }));
+      const faults = await fixture.clock.run(runNemesis({ ...fixture.context, seed: 1, entries, firstLane }));
       return faults.map(({ effect }) => effect);
     };
     expect(await effectsFrom(5)).toEqual(await effectsFrom(4));
   });
 
   test('a history write error ends the run, and all faults are healed', async () => {
-    const scene = new NemesisFixture(30_000);
+    const fixture = new NemesisFixture(30_000);
     const full = (entry: NemesisRecord): void => {
       if (entry.f === 'pause.stop') throw new Error('disk full');
     };
     const run = runNemesis({
-      ...scene.context,
+      ...fixture.context,
       record: full,
       seed: 1,
       entries: [
@@ -272,9 +273,9 @@ describe('a host that fails', () => {
         halvesPartition(clockTiming(9999, 20_000, 1000)),
       ],
     });
-    await expect(scene.clock.run(run)).rejects.toThrow('disk full');
-    expect(scene.host.activeFaults()).toEqual([]);
-    expect(scene.clock.now()).toBeLessThan(2000);
+    await expect(fixture.clock.run(run)).rejects.toThrow('disk full');
+    expect(fixture.host.activeFaults()).toEqual([]);
+    expect(fixture.clock.now()).toBeLessThan(2000);
   });
 });
 
@@ -284,9 +285,9 @@ test('the same seed gives the same faults, and another seed different ones', asy
     { fault: 'crash', target: 'minority', timing: clockTiming(1000, 100) } as const,
   ];
   const run = async (seed: number): Promise<string[]> => {
-    const scene = new NemesisFixture();
-    await scene.run(all, seed);
-    return scene.transcript();
+    const fixture = new NemesisFixture();
+    await fixture.run(all, seed);
+    return fixture.transcript();
   };
   expect(await run(7)).toEqual(await run(7));
   expect(await run(7)).not.toEqual(await run(8));
@@ -331,20 +332,20 @@ test.each([
 });
 
 test('a replayed fault on a node that this run lacks is recorded as failed', async () => {
-  const scene = new NemesisFixture(1000);
+  const fixture = new NemesisFixture(1000);
   const effect = { fault: 'crash', about: 'n9', nodes: ['n9'] } as const;
-  await scene.replay([{ lane: 3, at: 10, until: 20, effect }]);
-  expect(scene.records.filter(({ type }) => type === 'info')).toMatchObject([
+  await fixture.replay([{ lane: 3, at: 10, until: 20, effect }]);
+  expect(fixture.records.filter(({ type }) => type === 'info')).toMatchObject([
     { process: 'nemesis-3', f: 'crash.start' },
   ]);
 });
 
 test('a delay with a fractional jitter is described without a rounding error', async () => {
-  const scene = new NemesisFixture(3000);
-  await scene.run([
+  const fixture = new NemesisFixture(3000);
+  await fixture.run([
     { fault: 'delay', links: 'clients', delay: 15, jitter: 9.38, timing: { kind: 'always' } },
   ]);
-  expect(scene.recordsOf('ok', 'delay.start')[0]).toMatchObject({
+  expect(fixture.recordsOf('ok', 'delay.start')[0]).toMatchObject({
     value: { about: 'links of clients +15–24.38 ms' },
   });
 });

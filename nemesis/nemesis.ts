@@ -47,7 +47,7 @@ export interface NemesisContext {
   /** Called with all cut or shaped links whenever they change. */
   readonly onLinks?: ((links: readonly BrokenLink[]) => void) | undefined;
   /** Receives the interface for manual faults. Not called if a replayed schedule already has manual faults. */
-  readonly onManualFaults?: ((hand: ManualFaults) => void) | undefined;
+  readonly onManualFaults?: ((manualFaults: ManualFaults) => void) | undefined;
 }
 
 export interface NemesisOptions extends NemesisContext {
@@ -151,9 +151,11 @@ class Nemesis {
 
   /** Returns a signal that aborts at `time`, or with the run. */
   #abortSignalAt(time: number): AbortSignal {
-    const over = new AbortController();
-    void this.context.clock.sleepUntil(time, AbortSignal.any([this.signal])).then(() => over.abort('over'));
-    return AbortSignal.any([this.signal, over.signal]);
+    const endController = new AbortController();
+    void this.context.clock
+      .sleepUntil(time, AbortSignal.any([this.signal]))
+      .then(() => endController.abort('over'));
+    return AbortSignal.any([this.signal, endController.signal]);
   }
 
   /**
@@ -169,10 +171,15 @@ class Nemesis {
 
   async #runManualLane(queue: ManualFaultQueue, lane: Lane): Promise<void> {
     for (let count = 0; ; count++) {
-      const asked = await queue.next(this.signal);
-      if (asked === undefined) return;
-      await lane.inject(asked.entry, { duration: Infinity, seed: 0, count, healed: asked.healed });
-      queue.done();
+      const manualFault = await queue.waitForFault(this.signal);
+      if (manualFault === undefined) return;
+      await lane.inject(manualFault.entry, {
+        duration: Infinity,
+        seed: 0,
+        count,
+        healSignal: manualFault.healSignal,
+      });
+      queue.endActiveFault();
     }
   }
 

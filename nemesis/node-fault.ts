@@ -15,11 +15,11 @@ export async function targetsInStates(
   states: readonly NodeState[],
   options: TargetOptions,
 ): Promise<ResolvedTarget> {
-  const drawn = await resolveTarget(target, options);
-  if ('skipped' in drawn) return drawn;
-  const nodes = drawn.nodes.filter((node) => states.includes(options.host.state(node)));
+  const resolvedTarget = await resolveTarget(target, options);
+  if ('skipped' in resolvedTarget) return resolvedTarget;
+  const nodes = resolvedTarget.nodes.filter((node) => states.includes(options.host.state(node)));
   if (nodes.length > 0) return { nodes };
-  return { skipped: drawn.nodes.map((node) => `${node} is ${options.host.state(node)}`).join(', ') };
+  return { skipped: resolvedTarget.nodes.map((node) => `${node} is ${options.host.state(node)}`).join(', ') };
 }
 
 export function statesOf(
@@ -36,10 +36,10 @@ export function targetText(target: Target): string {
 
 /** The state of nodes after a fault stopped holding them down. */
 export interface RestartResult {
-  readonly after: { readonly [node: NodeId]: NodeState };
+  readonly statesAfter: { readonly [node: NodeId]: NodeState };
   /** Nodes that may stay down, because another active fault has stopped them or may make them exit. */
-  readonly held: readonly NodeId[];
-  /** Returns whether the node is running, paused by another fault, or in `held`. */
+  readonly heldNodes: readonly NodeId[];
+  /** Returns whether the node is running, paused by another fault, or in `heldNodes`. */
   isRestored(node: NodeId): boolean;
 }
 
@@ -49,16 +49,17 @@ export async function restartNodes(
   release: ReleaseHold,
   { host, holds }: Pick<StartOptions, 'host' | 'holds'>,
 ): Promise<RestartResult> {
-  const isHeld = (node: NodeId): boolean => holds.wanted(node) === 'down';
+  const isHeld = (node: NodeId): boolean => holds.requiredStateOf(node) === 'down';
   const released = release();
   // Check both before and after the wait, because another fault may release its hold in between.
   const before = nodes.filter(isHeld);
   await released;
-  const after = statesOf(host, nodes);
-  const held = nodes.filter((node) => before.includes(node) || isHeld(node) || holds.mayHalt(node));
+  const statesAfter = statesOf(host, nodes);
+  const heldNodes = nodes.filter((node) => before.includes(node) || isHeld(node) || holds.mayHalt(node));
   return {
-    after,
-    held,
-    isRestored: (node) => after[node] === 'up' || after[node] === 'paused' || held.includes(node),
+    statesAfter,
+    heldNodes,
+    isRestored: (node) =>
+      statesAfter[node] === 'up' || statesAfter[node] === 'paused' || heldNodes.includes(node),
   };
 }

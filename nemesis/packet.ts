@@ -49,13 +49,13 @@ export const packet: Fault<PacketEntry, z.infer<typeof effectSchema>> = {
   defaults: { links: 'nodes', loss: 0.05, duplicate: 0, reorder: 0, every: 10_000, for: 5000 },
   needs: ['shape', 'counters'],
   effect: effectSchema,
-  recorded: ({ links, loss, duplicate, reorder }) => ({ links, loss, duplicate, reorder }),
+  recordedParameters: ({ links, loss, duplicate, reorder }) => ({ links, loss, duplicate, reorder }),
 
-  async aim({ links, loss, duplicate, reorder }, { host }) {
+  async resolveEffect({ links, loss, duplicate, reorder }, { host }) {
     const hit = linksOf(links, host.nodes);
     if (hit.length === 0) return { skipped: `no links between ${host.nodes.length} nodes` };
-    const about = `${linkSetText(links)}: ${probabilitiesText({ loss, duplicate, reorder })}`;
-    return { effect: { fault: 'packet', about, links: hit, loss, duplicate, reorder } };
+    const description = `${linkSetText(links)}: ${probabilitiesText({ loss, duplicate, reorder })}`;
+    return { effect: { fault: 'packet', about: description, links: hit, loss, duplicate, reorder } };
   },
 
   async start({ links, loss, duplicate, reorder }, { host, holds }) {
@@ -83,10 +83,10 @@ export const packet: Fault<PacketEntry, z.infer<typeof effectSchema>> = {
 };
 
 /** Formats the non-zero probabilities: `loss 5 %, reorder 10 %`. */
-export function probabilitiesText(probabilities: { readonly [what: string]: number }): string {
+export function probabilitiesText(probabilities: { readonly [label: string]: number }): string {
   return Object.entries(probabilities)
     .filter(([, probability]) => probability > 0)
-    .map(([what, probability]) => `${what} ${percent(probability)}`)
+    .map(([label, probability]) => `${label} ${percent(probability)}`)
     .join(', ');
 }
 

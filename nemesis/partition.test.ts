@@ -19,10 +19,10 @@ test.each<[string, (now: number) => LinkCounters, object]>([
 ])(
   "a network partition's effect is determined from its links' traffic counters: %s",
   async (_name, counters, outcome) => {
-    const scene = new NemesisFixture(3000, 3);
-    scene.host.counters = async (links) => links.map(() => counters(scene.clock.now()));
-    await scene.run([partitionEntry(clockTiming(9999, 1000, 1000))]);
-    expect(scene.recordsOf('ok', 'partition.stop')[0]?.value).toEqual({
+    const fixture = new NemesisFixture(3000, 3);
+    fixture.host.counters = async (links) => links.map(() => counters(fixture.clock.now()));
+    await fixture.run([partitionEntry(clockTiming(9999, 1000, 1000))]);
+    expect(fixture.recordsOf('ok', 'partition.stop')[0]?.value).toEqual({
       ...outcome,
       evidence: expect.anything(),
     });

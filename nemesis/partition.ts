@@ -55,14 +55,14 @@ export const partition: Fault<PartitionEntry, z.infer<typeof effectSchema>> = {
   defaults: { shape: 'majority-minority', direction: 'both', mode: 'stall', every: 10_000, for: 5000 },
   needs: ['cut', 'heal', 'counters'],
   effect: effectSchema,
-  recorded: ({ shape, direction, mode, target }) => ({
+  recordedParameters: ({ shape, direction, mode, target }) => ({
     shape,
     direction,
     mode,
     ...(target !== undefined && { target: targetText(target) }),
   }),
 
-  async aim({ shape, direction, mode, target }, options) {
+  async resolveEffect({ shape, direction, mode, target }, options) {
     const { host, random } = options;
     const { targeted } = shapes[shape];
     const isolated =
@@ -72,15 +72,21 @@ export const partition: Fault<PartitionEntry, z.infer<typeof effectSchema>> = {
           ? await resolveTarget(target ?? 'one', options)
           : { nodes: [] };
     if ('skipped' in isolated) return isolated;
-    const cut = grudge(shape, { nodes: host.nodes, direction, random, isolated: isolated.nodes });
+    const cut = grudge(shape, { nodes: host.nodes, direction, random, isolatedNodes: isolated.nodes });
     if (cut === undefined) return { skipped: `no ${shape} of ${host.nodes.length} nodes` };
     return {
-      effect: { fault: 'partition', about: cut.about, isolated: cut.isolated, links: cut.links, mode },
+      effect: {
+        fault: 'partition',
+        about: cut.description,
+        isolated: cut.isolatedNodes,
+        links: cut.links,
+        mode,
+      },
     };
   },
 
   async start({ isolated, links, mode }, { host, holds }) {
-    const release = await holds.cut(links, mode);
+    const release = await holds.cutLinks(links, mode);
     if (host.confirmsCuts) {
       const evidence = { links: links.length, confirmed: true };
       return { targets: isolated, stop: release, observe: () => ({ observed: true, evidence }) };
@@ -116,13 +122,13 @@ function compare(
   let [carried, delivered, offered, idle] = [0, 0, 0, 0];
   const leaks: string[] = [];
   for (const [index, link] of links.entries()) {
-    const got = after[index]!.delivered - before[index]!.delivered;
+    const deliveredIncrease = after[index]!.delivered - before[index]!.delivered;
     const sent = after[index]!.offered - before[index]!.offered;
     carried += before[index]!.delivered;
-    delivered += got;
+    delivered += deliveredIncrease;
     offered += sent;
     if (sent === 0) idle++;
-    if (got > 0) leaks.push(linkText(link));
+    if (deliveredIncrease > 0) leaks.push(linkText(link));
   }
   const evidence = {
     links: links.length,

@@ -29,16 +29,16 @@ export const pause: Fault<PauseEntry, z.infer<typeof effectSchema>> = {
   needs: ['pause', 'resume', 'state', 'status'],
   canHitProcess: true,
   effect: effectSchema,
-  recorded: ({ target }) => ({ target: targetText(target) }),
+  recordedParameters: ({ target }) => ({ target: targetText(target) }),
 
-  async aim({ target }, options) {
+  async resolveEffect({ target }, options) {
     const hit = await targetsInStates(target, ['up', 'paused'], options);
     if ('skipped' in hit) return hit;
     return { effect: { fault: 'pause', about: hit.nodes.join(' '), nodes: hit.nodes } };
   },
 
   async start({ nodes }, { host, holds, duration }) {
-    const release = await holds.keep(nodes, 'paused');
+    const release = await holds.holdNodes(nodes, 'paused');
     const states = statesOf(host, nodes);
     const halted = nodes.filter((node) => states[node] === 'halted' && holds.mayHalt(node));
     const limit = Math.min(MAX_PROBE_TIMEOUT_MS, Math.max(1, duration * 0.8));

@@ -42,9 +42,9 @@ export const powerLoss: Fault<PowerLossEntry, z.infer<typeof effectSchema>> = {
   defaults: { target: 'one', loses: 'unsynced', every: 10_000, for: 2000 },
   needs: ['powerLoss', 'restart', 'state'],
   effect: effectSchema,
-  recorded: ({ target, loses }) => ({ target: targetText(target), loses }),
+  recordedParameters: ({ target, loses }) => ({ target: targetText(target), loses }),
 
-  async aim({ target, loses }, options) {
+  async resolveEffect({ target, loses }, options) {
     const hit = await targetsInStates(target, ['up', 'paused', 'down'], options);
     if ('skipped' in hit) return hit;
     const seed = options.random.int(MAX_SEED);

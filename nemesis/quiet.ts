@@ -25,8 +25,8 @@ export const quiet: Fault<QuietEntry, z.infer<typeof effectSchema>> = {
   needs: [],
   hitsNoNodes: true,
   effect: effectSchema,
-  recorded: () => ({}),
-  aim: async () => ({ effect: QUIET_EFFECT }),
+  recordedParameters: () => ({}),
+  resolveEffect: async () => ({ effect: QUIET_EFFECT }),
   start: async (_, { clients }) => holdClients(clients, allClients(clients), false),
 };
 
@@ -34,12 +34,19 @@ export function allClients({ count }: Clients): readonly number[] {
   return Array.from({ length: count }, (_, client) => client);
 }
 
-export function holdClients(clients: Clients, held: readonly number[], holdsResults: boolean): ActiveFault {
-  const hold = clients.hold(held, holdsResults);
+export function holdClients(
+  clients: Clients,
+  heldClients: readonly number[],
+  holdsResults: boolean,
+): ActiveFault {
+  const hold = clients.holdClients(heldClients, holdsResults);
   let counts: ReturnType<typeof hold.release> | undefined;
   return {
     targets: [],
     stop: async () => void (counts = hold.release()),
-    observe: () => ({ observed: counts?.invoked === 0, evidence: { clients: held.length, ...counts } }),
+    observe: () => ({
+      observed: counts?.invoked === 0,
+      evidence: { clients: heldClients.length, ...counts },
+    }),
   };
 }

@@ -30,7 +30,7 @@ export function createGenerator(seed: number, branching: Branching | undefined):
   let [passed, current] = [0, seed];
   return {
     next() {
-      while (passed < branching.passed) {
+      while (passed < branching.passedCount) {
         current = subSeed(current, `branch/${branching.branches[passed++]!.seed}`);
         generator = xoroshiro128plus(current);
       }

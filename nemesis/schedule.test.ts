@@ -14,8 +14,8 @@ test('fixed fault intervals are measured from start to start, and a fault that w
   expect(
     plan({ kind: 'clock', every: fixedSpan(5000), for: fixedSpan(2000), after: undefined }, 16_000),
   ).toEqual([
-    { at: 5000, until: 7000 },
-    { at: 10_000, until: 12_000 },
+    { at: 5000, endTime: 7000 },
+    { at: 10_000, endTime: 12_000 },
   ]);
   expect(
     plan({ kind: 'clock', every: fixedSpan(5000), for: fixedSpan(2000), after: 0 }, 7000).map(({ at }) => at),
@@ -25,12 +25,12 @@ test('fixed fault intervals are measured from start to start, and a fault that w
 test('the first fault is shortened to fit the run instead of being omitted', () => {
   expect(
     plan({ kind: 'clock', every: fixedSpan(5000), for: fixedSpan(9000), after: undefined }, 8000),
-  ).toEqual([{ at: 5000, until: 8000 }]);
+  ).toEqual([{ at: 5000, endTime: 8000 }]);
   expect(plan({ kind: 'clock', every: fixedSpan(5000), for: fixedSpan(1), after: 8000 }, 8000)).toEqual([]);
 });
 
 test('the fault timing `always` covers the whole run', () => {
-  expect(plan({ kind: 'always' }, 8000)).toEqual([{ at: 0, until: 8000 }]);
+  expect(plan({ kind: 'always' }, 8000)).toEqual([{ at: 0, endTime: 8000 }]);
 });
 
 test('a fault that lasts longer than its interval delays the next', () => {
@@ -50,26 +50,26 @@ test('a fault schedule with an interval of zero has a finite number of faults', 
 test('random fault intervals are seeded, within bounds, disjoint, and over by the end of the run', () => {
   const span = fc
     .tuple(fc.integer({ min: 1, max: 3000 }), fc.integer({ min: 0, max: 3000 }))
-    .map(([min, more]) => ({ min, max: min + more }));
+    .map(([min, width]) => ({ min, max: min + width }));
   fc.assert(
     fc.property(
       fc.integer(),
       span,
       span,
       fc.integer({ min: 1, max: 30_000 }),
-      (seed, every, length, time) => {
-        const timing = { kind: 'clock', every, for: length, after: undefined } as const;
+      (seed, interval, length, time) => {
+        const timing = { kind: 'clock', every: interval, for: length, after: undefined } as const;
         const slots = plan(timing, time, seed);
         expect(plan(timing, time, seed)).toEqual(slots);
-        for (const [index, { at, until }] of slots.entries()) {
-          expect(until).toBeLessThanOrEqual(time);
-          expect(at).toBeGreaterThanOrEqual(index === 0 ? every.min : slots[index - 1]!.until);
+        for (const [index, { at, endTime }] of slots.entries()) {
+          expect(endTime).toBeLessThanOrEqual(time);
+          expect(at).toBeGreaterThanOrEqual(index === 0 ? interval.min : slots[index - 1]!.endTime);
           if (index > 0) {
-            expect(at - slots[index - 1]!.at).toBeGreaterThanOrEqual(every.min);
-            expect(at - slots[index - 1]!.at).toBeLessThanOrEqual(Math.max(every.max, length.max));
-            expect(until - at).toBeGreaterThanOrEqual(length.min);
+            expect(at - slots[index - 1]!.at).toBeGreaterThanOrEqual(interval.min);
+            expect(at - slots[index - 1]!.at).toBeLessThanOrEqual(Math.max(interval.max, length.max));
+            expect(endTime - at).toBeGreaterThanOrEqual(length.min);
           }
-          expect(until - at).toBeLessThanOrEqual(length.max);
+          expect(endTime - at).toBeLessThanOrEqual(length.max);
         }
       },
     ),

@@ -5,10 +5,10 @@
 import type { Span, Timing } from './entry.ts';
 import { randomDuration, type Random } from './random.ts';
 
-/** From `at` to `until`, ms since the start of the run; `until` is at most the run's length. */
+/** From `at` to `endTime`, ms since the start of the run; `endTime` is at most the run's length. */
 export interface TimeSlot {
   readonly at: number;
-  readonly until: number;
+  readonly endTime: number;
 }
 
 /**
@@ -25,7 +25,7 @@ export function* timeSlots(
   random: Random,
 ): Generator<TimeSlot, void, number | undefined> {
   if (timing.kind === 'always') {
-    yield { at: 0, until: time };
+    yield { at: 0, endTime: time };
     return;
   }
   let previous: TimeSlot | undefined;
@@ -34,7 +34,7 @@ export function* timeSlots(
     if (at >= time) return;
     const until = at + randomDuration(timing.for, random);
     if (until > time && previous !== undefined) return;
-    const slot = { at, until: Math.min(until, time) };
+    const slot = { at, endTime: Math.min(until, time) };
     earliest = yield slot;
     if (earliest === undefined) previous = slot;
   }
@@ -50,5 +50,5 @@ function nextSlotStart(
   const min = Math.min(every.max, Math.max(every.min, Math.ceil(earliest - (previous?.at ?? 0))));
   const gap = randomDuration({ min, max: every.max }, random);
   // Advance by at least 1 ms, so that the slots come to an end.
-  return previous === undefined ? gap : Math.max(previous.until, previous.at + Math.max(1, gap));
+  return previous === undefined ? gap : Math.max(previous.endTime, previous.at + Math.max(1, gap));
 }

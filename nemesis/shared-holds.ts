@@ -6,8 +6,8 @@
 export interface SharedEffect<Thing, Value> {
   /** Returns the unique key of a resource. */
   key(thing: Thing): string;
-  /** Combines the values held on one resource. `held` is in acquisition order and never empty. */
-  combine(held: readonly Value[]): Value;
+  /** Combines the values held on one resource. `heldValues` is in acquisition order and never empty. */
+  combine(heldValues: readonly Value[]): Value;
   apply(things: readonly Thing[], value: Value): Promise<void>;
   clear(things: readonly Thing[]): Promise<void>;
 }
@@ -46,19 +46,19 @@ export class SharedHolds<Thing, Value> {
   }
 
   /** Acquires a hold and resolves when it has taken effect. On failure, the hold is released and undone. */
-  async hold(things: readonly Thing[], value: Value): Promise<ReleaseHold> {
+  async acquire(things: readonly Thing[], value: Value): Promise<ReleaseHold> {
     const { key } = this.#effect;
-    const held: HeldValue<Thing, Value> = {
+    const heldValue: HeldValue<Thing, Value> = {
       resources: new Map(things.map((thing) => [key(thing), thing])),
       value,
     };
-    this.#holds.add(held);
+    this.#holds.add(heldValue);
     const release: ReleaseHold = () => {
-      this.#holds.delete(held);
-      return this.#applyCombined(held.resources);
+      this.#holds.delete(heldValue);
+      return this.#applyCombined(heldValue.resources);
     };
     try {
-      await this.#applyCombined(held.resources);
+      await this.#applyCombined(heldValue.resources);
     } catch (error) {
       await releaseAfterError(release, error);
       throw error;
@@ -66,9 +66,9 @@ export class SharedHolds<Thing, Value> {
     return release;
   }
 
-  /** Runs the callback `look`, and delays all changes to resources until it has finished. */
-  withChangesBlocked<T>(look: () => Promise<T>): Promise<T> {
-    const turn = this.#lastChange.then(look);
+  /** Runs the callback `observe`, and delays all changes to resources until it has finished. */
+  withChangesBlocked<T>(observe: () => Promise<T>): Promise<T> {
+    const turn = this.#lastChange.then(observe);
     this.#lastChange = turn.catch(() => undefined);
     return turn;
   }
@@ -96,37 +96,40 @@ export class SharedHolds<Thing, Value> {
   async #apply(things: ReadonlyMap<string, Thing>): Promise<void> {
     const puts = new Map<
       string,
-      { readonly put: AppliedValue<Value>; readonly group: Map<string, CompletedChange<Thing, Value>> }
+      {
+        readonly appliedValue: AppliedValue<Value>;
+        readonly group: Map<string, CompletedChange<Thing, Value>>;
+      }
     >();
     const clears = new Map<string, CompletedChange<Thing, Value>>();
     // Cache the last combination, because most resources have the same holders.
-    let last: { readonly values: readonly Value[]; readonly put: AppliedValue<Value> } | undefined;
+    let last: { readonly values: readonly Value[]; readonly appliedValue: AppliedValue<Value> } | undefined;
     for (const [key, thing] of things) {
       const done = this.#changes.get(key);
       const values: Value[] = [];
-      for (const held of this.#holds) if (held.resources.has(key)) values.push(held.value);
+      for (const hold of this.#holds) if (hold.resources.has(key)) values.push(hold.value);
       if (values.length === 0) {
         if (done !== undefined) clears.set(key, done);
         continue;
       }
       if (last === undefined || !haveSameItems(last.values, values)) {
         const value = this.#effect.combine(values);
-        last = { values, put: { value, text: JSON.stringify(value) } };
+        last = { values, appliedValue: { value, text: JSON.stringify(value) } };
       }
-      const { put } = last;
-      if (done?.lastApplied?.text === put.text) continue;
-      let all = puts.get(put.text);
-      if (all === undefined) puts.set(put.text, (all = { put, group: new Map() }));
+      const { appliedValue } = last;
+      if (done?.lastApplied?.text === appliedValue.text) continue;
+      let all = puts.get(appliedValue.text);
+      if (all === undefined) puts.set(appliedValue.text, (all = { appliedValue, group: new Map() }));
       all.group.set(key, done ?? { resource: thing, lastApplied: undefined });
     }
     // Apply before clearing, so that there is no gap when one fault takes over from another.
-    for (const { put, group } of puts.values()) {
+    for (const { appliedValue, group } of puts.values()) {
       for (const [key, done] of group) {
         done.lastApplied = undefined;
         this.#changes.set(key, done);
       }
-      await this.#effect.apply(heldItems(group), put.value);
-      for (const done of group.values()) done.lastApplied = put;
+      await this.#effect.apply(heldItems(group), appliedValue.value);
+      for (const done of group.values()) done.lastApplied = appliedValue;
     }
     if (clears.size > 0) {
       for (const done of clears.values()) done.lastApplied = undefined;

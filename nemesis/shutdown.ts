@@ -29,9 +29,9 @@ export const shutdown: Fault<ShutdownEntry, z.infer<typeof effectSchema>> = {
   needsRunningNode: true,
   canHitProcess: true,
   effect: effectSchema,
-  recorded: ({ target }) => ({ target: targetText(target) }),
+  recordedParameters: ({ target }) => ({ target: targetText(target) }),
 
-  async aim({ target }, options) {
+  async resolveEffect({ target }, options) {
     const hit = await targetsInStates(target, ['up', 'paused'], options);
     if ('skipped' in hit) return hit;
     return { effect: { fault: 'shutdown', about: hit.nodes.join(' '), nodes: hit.nodes } };
@@ -40,26 +40,28 @@ export const shutdown: Fault<ShutdownEntry, z.infer<typeof effectSchema>> = {
   async start({ nodes }, { host, holds }) {
     const ended: Record<NodeId, string> = {};
     const killed: NodeId[] = [];
-    const release = await holds.keep(nodes, 'down', async (node) => {
+    const release = await holds.holdNodes(nodes, 'down', async (node) => {
       if (host.shutdown === undefined) throw new Error('this host cannot shut nodes down gracefully');
       const { how, isKilled } = await host.shutdown(node);
       ended[node] = how;
       if (isKilled) killed.push(node);
     });
-    let back: RestartResult | undefined;
+    let restartResult: RestartResult | undefined;
     return {
       targets: nodes,
       async stop() {
-        back = await restartNodes(nodes, release, { host, holds });
+        restartResult = await restartNodes(nodes, release, { host, holds });
       },
       observe() {
         // Another fault may already have brought the remaining nodes down.
-        const asked = nodes.filter((node) => node in ended);
+        const signalledNodes = nodes.filter((node) => node in ended);
         return {
           observed:
-            asked.length > 0 && killed.length === 0 && asked.every((node) => back?.isRestored(node) === true),
-          ...(asked.length === 0 && { idle: true as const }),
-          evidence: { ended, ...(killed.length > 0 && { killed }), after: back?.after ?? {} },
+            signalledNodes.length > 0 &&
+            killed.length === 0 &&
+            signalledNodes.every((node) => restartResult?.isRestored(node) === true),
+          ...(signalledNodes.length === 0 && { idle: true as const }),
+          evidence: { ended, ...(killed.length > 0 && { killed }), after: restartResult?.statesAfter ?? {} },
         };
       },
     };

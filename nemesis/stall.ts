@@ -26,8 +26,9 @@ const effectSchema = z
   .readonly();
 
 export function stallEffect(clients: readonly number[]): z.infer<typeof effectSchema> {
-  const about = clients.length > 8 ? `${clients.length} clients` : clients.map((one) => `c${one}`).join(' ');
-  return { fault: 'stall', about, clients };
+  const description =
+    clients.length > 8 ? `${clients.length} clients` : clients.map((one) => `c${one}`).join(' ');
+  return { fault: 'stall', about: description, clients };
 }
 
 export const stall: Fault<StallEntry, z.infer<typeof effectSchema>> = {
@@ -38,9 +39,9 @@ export const stall: Fault<StallEntry, z.infer<typeof effectSchema>> = {
   needs: [],
   hitsNoNodes: true,
   effect: effectSchema,
-  recorded: ({ clients }) => ({ target: clients }),
+  recordedParameters: ({ clients }) => ({ target: clients }),
 
-  async aim({ clients: target }, { clients, random }) {
+  async resolveEffect({ clients: target }, { clients, random }) {
     const all = allClients(clients);
     if (target === 'all') return { effect: stallEffect(all) };
     const count = target === 'one' ? 1 : 1 + random.int(all.length);

@@ -33,11 +33,13 @@ test('sets of target nodes have the expected sizes, keep the order of the nodes,
     fc.asyncProperty(fc.integer(), fc.integer({ min: 3, max: 9 }), async (seed, count) => {
       const { host, resolve } = createFixture(count);
       const size = async (target: Target): Promise<number> => {
-        const drawn = await resolve(target, seed);
-        expect(await resolve(target, seed)).toEqual(drawn);
-        if ('skipped' in drawn) throw new Error(drawn.skipped);
-        expect(host.nodes.filter((node) => drawn.nodes.includes(node))).toEqual(drawn.nodes);
-        return drawn.nodes.length;
+        const resolvedTarget = await resolve(target, seed);
+        expect(await resolve(target, seed)).toEqual(resolvedTarget);
+        if ('skipped' in resolvedTarget) throw new Error(resolvedTarget.skipped);
+        expect(host.nodes.filter((node) => resolvedTarget.nodes.includes(node))).toEqual(
+          resolvedTarget.nodes,
+        );
+        return resolvedTarget.nodes.length;
       };
       expect(await size('one')).toBe(1);
       expect(await size('all')).toBe(count);
@@ -75,15 +77,15 @@ test('a fault that targets a role hits a uniformly chosen node with that role in
   expect(await resolve({ role: 'backup' })).toEqual({ skipped: 'no node is backup' });
   const spares = new Map<string, number>();
   for (let seed = 0; seed < 200; seed++) {
-    const drawn = await resolve({ role: 'spare' }, seed);
-    const node = 'nodes' in drawn ? drawn.nodes.join() : drawn.skipped;
+    const resolvedTarget = await resolve({ role: 'spare' }, seed);
+    const node = 'nodes' in resolvedTarget ? resolvedTarget.nodes.join() : resolvedTarget.skipped;
     spares.set(node, (spares.get(node) ?? 0) + 1);
   }
   expect([...spares.keys()].sort()).toEqual(['n4', 'n5']);
   expect(Math.min(...spares.values())).toBeGreaterThan(60);
 });
 
-test('of two leaders, the one with the later term is targeted', async () => {
+test('if two nodes claim to lead, a fault that targets the leader hits the one with the later term', async () => {
   const { host, resolve } = createFixture(3);
   const old = { role: 'leader', leader: 'n1', logEnd: 0, commit: 0, applied: 0 };
   host.status = async (node) => ({

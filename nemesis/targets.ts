@@ -26,11 +26,11 @@ export const targets: Readonly<Record<NamedTarget, string>> = {
  * How long to search for a node with a given role, in ms. The longer timeout applies while a running node has not
  * reported any status.
  */
-const SEARCH_TIMEOUT = 2000;
-const SLOW_SEARCH_TIMEOUT = 6000;
-const SEARCH_INTERVAL = 100;
+const SEARCH_TIMEOUT_MS = 2000;
+const SLOW_SEARCH_TIMEOUT_MS = 6000;
+const SEARCH_INTERVAL_MS = 100;
 /** The timeout of one status request, in ms. A host may reuse a pending request for the next round. */
-const STATUS_TIMEOUT = 300;
+const STATUS_TIMEOUT_MS = 300;
 /** Resolution of random fractions. */
 const RANDOM_RESOLUTION = 2 ** 30;
 
@@ -83,7 +83,7 @@ export async function resolveTarget(target: Target, options: TargetOptions): Pro
     case 'leader':
     case 'followers': {
       const search = await findLeader(options);
-      const [leader] = search.found;
+      const [leader] = search.matchingNodes;
       if (leader === undefined) return skippedTarget('no node leads', search);
       if (target === 'leader') return { nodes: [leader] };
       return nodesOrSkipped(
@@ -111,9 +111,9 @@ async function pickNodeWithRole(role: string, options: TargetOptions): Promise<R
   // Always consume one random value, so that later values depend on the seed and not on timing.
   const place = random.int(RANDOM_RESOLUTION) / RANDOM_RESOLUTION;
   const search = await findNodeByStatus((_, status) => status.role === role, options);
-  const { found } = search;
-  if (found.length === 0) return skippedTarget(`no node is ${role}`, search);
-  return { nodes: [found[Math.floor(place * found.length)]!] };
+  const { matchingNodes } = search;
+  if (matchingNodes.length === 0) return skippedTarget(`no node is ${role}`, search);
+  return { nodes: [matchingNodes[Math.floor(place * matchingNodes.length)]!] };
 }
 
 async function findLeader(options: TargetOptions): Promise<Search> {
@@ -122,7 +122,7 @@ async function findLeader(options: TargetOptions): Promise<Search> {
 
 interface Search {
   /** The matching nodes with the highest term, in the host's order. */
-  readonly found: readonly NodeId[];
+  readonly matchingNodes: readonly NodeId[];
   /** Running nodes that never reported a status. */
   readonly silentNodes: readonly NodeId[];
 }
@@ -140,25 +140,25 @@ async function findNodeByStatus(
   for (;;) {
     // Measure the polling interval from the start of the round, so that a slow response cannot arrive unnoticed between
     // two rounds.
-    const next = clock.now() + SEARCH_INTERVAL;
-    const asked = host.nodes.filter((node) => host.state(node) === 'up');
-    const statuses = await Promise.all(asked.map((node) => host.status(node, STATUS_TIMEOUT)));
-    let found: NodeId[] = [];
+    const next = clock.now() + SEARCH_INTERVAL_MS;
+    const runningNodes = host.nodes.filter((node) => host.state(node) === 'up');
+    const statuses = await Promise.all(runningNodes.map((node) => host.status(node, STATUS_TIMEOUT_MS)));
+    let matchingNodes: NodeId[] = [];
     let highest = -Infinity;
-    for (const [index, node] of asked.entries()) {
+    for (const [index, node] of runningNodes.entries()) {
       const status = statuses[index];
       if (status === undefined) continue;
       answered.add(node);
       const { term = 0 } = status;
       if (!matches(node, status) || term < highest) continue;
-      if (term > highest) found = [];
+      if (term > highest) matchingNodes = [];
       highest = term;
-      found.push(node);
+      matchingNodes.push(node);
     }
-    const silent = asked.filter((node) => !answered.has(node));
-    const deadline = start + (silent.length > 0 ? SLOW_SEARCH_TIMEOUT : SEARCH_TIMEOUT);
-    if (found.length > 0 || signal.aborted || Math.max(next, clock.now()) > deadline)
-      return { found, silentNodes: silent };
+    const silent = runningNodes.filter((node) => !answered.has(node));
+    const deadline = start + (silent.length > 0 ? SLOW_SEARCH_TIMEOUT_MS : SEARCH_TIMEOUT_MS);
+    if (matchingNodes.length > 0 || signal.aborted || Math.max(next, clock.now()) > deadline)
+      return { matchingNodes, silentNodes: silent };
     if (clock.now() < next) await clock.sleepUntil(next, signal);
   }
 }

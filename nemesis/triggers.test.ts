@@ -5,31 +5,31 @@ import type { NemesisEntry } from './faults.ts';
 import type { Moment } from './moments/moment.ts';
 import { clockTiming, memberNamed, fixedSpan, pauseNodeEntry, NemesisFixture } from './testing/scene.ts';
 
-const timingAt = (moment: Moment, more: { readonly until?: number } = {}): Timing => ({
+const timingAt = (moment: Moment, overrides: { readonly until?: number } = {}): Timing => ({
   kind: 'moment',
   moment,
   every: fixedSpan(100_000),
   for: fixedSpan(1000),
-  ...more,
+  ...overrides,
 });
 const pauseEntry = (timing: Timing): NemesisEntry => ({ fault: 'pause', target: 'trigger', timing });
 
 /** Returns a scene in which n3 takes over from n1 at 2 s. */
 function withElection(): NemesisFixture {
-  const scene = new NemesisFixture(5000, 3);
-  void scene.clock.sleepUntil(2000, scene.abort.signal).then(() => (scene.host.leader = 'n3'));
-  return scene;
+  const fixture = new NemesisFixture(5000, 3);
+  void fixture.clock.sleepUntil(2000, fixture.abort.signal).then(() => (fixture.host.leader = 'n3'));
+  return fixture;
 }
 
 test.each<[string, Timing]>([
   ['periodic', { ...clockTiming(1000, 500), until: 3600 }],
   ['constant', { kind: 'always', until: 3600 }],
 ])('a %s fault is not active after `until`', async (_, timing) => {
-  const scene = new NemesisFixture();
-  const last = (await scene.run([pauseNodeEntry('n1', timing)])).at(-1)!;
+  const fixture = new NemesisFixture();
+  const last = (await fixture.run([pauseNodeEntry('n1', timing)])).at(-1)!;
   expect(last.until).toBeGreaterThanOrEqual(3500);
   expect(last.until).toBeLessThanOrEqual(3600);
-  scene.expectHealed();
+  fixture.expectHealed();
 });
 
 test('a fault triggered by a change of role hits the node that took the role, soon after the change', async () => {
@@ -52,17 +52,17 @@ test.each([
 });
 
 test("a fault that is triggered by an administrative action hits that action's node before the action has ended", async () => {
-  const scene = new NemesisFixture(5000, 3);
-  const act = (): Promise<null> => scene.clock.sleepUntil(1500, scene.abort.signal).then(() => null);
-  Object.assign(scene.host, { act });
+  const fixture = new NemesisFixture(5000, 3);
+  const act = (): Promise<null> => fixture.clock.sleepUntil(1500, fixture.abort.signal).then(() => null);
+  Object.assign(fixture.host, { act });
   const action: NemesisEntry = {
     fault: 'do',
     run: 'compact',
     target: { node: 'n2' },
     timing: clockTiming(9000, 0, 1000),
   };
-  await scene.run([action, pauseEntry(timingAt({ when: 'during', operation: 'action' }))]);
-  const [start] = scene.recordsOf('ok', 'pause.start');
+  await fixture.run([action, pauseEntry(timingAt({ when: 'during', operation: 'action' }))]);
+  const [start] = fixture.recordsOf('ok', 'pause.start');
   expect(memberNamed(start!.value, 'targets')).toEqual(['n2']);
-  expect(start!.at).toBeLessThan(scene.recordsOf('ok', 'do.start')[0]!.at);
+  expect(start!.at).toBeLessThan(fixture.recordsOf('ok', 'do.start')[0]!.at);
 });

@@ -33,9 +33,9 @@ export const upgrade: Fault<UpgradeEntry, z.infer<typeof effectSchema>> = {
   needs: ['shutdown', 'upgrade', 'restart', 'state'],
   needsRunningNode: true,
   effect: effectSchema,
-  recorded: ({ to, target }) => ({ to, target: targetText(target) }),
+  recordedParameters: ({ to, target }) => ({ to, target: targetText(target) }),
 
-  async aim({ to, target }, options) {
+  async resolveEffect({ to, target }, options) {
     const hit = await targetsInStates(target, ['up', 'paused', 'down'], options);
     if ('skipped' in hit) return hit;
     const node = hit.nodes.find((one) => options.host.hasRun?.(one, to) !== true);
@@ -52,18 +52,18 @@ export const upgrade: Fault<UpgradeEntry, z.infer<typeof effectSchema>> = {
     const versions: Record<NodeId, Json> = Object.fromEntries(
       nodes.map((node) => [node, replace.call(host, node, to)]),
     );
-    const release = await holds.keep(nodes, 'down', async (node) => {
+    const release = await holds.holdNodes(nodes, 'down', async (node) => {
       if ((await shutdown.call(host, node)).isKilled) killed.push(node);
     });
-    let back: RestartResult | undefined;
+    let restartResult: RestartResult | undefined;
     return {
       targets: nodes,
       async stop() {
-        back = await restartNodes(nodes, release, { host, holds });
+        restartResult = await restartNodes(nodes, release, { host, holds });
       },
       observe: () => ({
-        observed: nodes.every((node) => back?.isRestored(node) === true),
-        evidence: { versions, ...(killed.length > 0 && { killed }), after: back?.after ?? {} },
+        observed: nodes.every((node) => restartResult?.isRestored(node) === true),
+        evidence: { versions, ...(killed.length > 0 && { killed }), after: restartResult?.statesAfter ?? {} },
       }),
     };
   },

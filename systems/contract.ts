@@ -310,7 +310,7 @@ export interface SystemConfig {
 export interface NodeAction {
   readonly about: string;
   /** Sends requests to nodes like a client does. Must call `done` exactly once. */
-  run(env: ClientEnv, node: NodeId, done: (ended: ActionEnd) => void): void;
+  run(env: ClientEnv, node: NodeId, done: (actionEnd: ActionEnd) => void): void;
 }
 export type ActionEnd =
   /** The action succeeded. */

@@ -11,9 +11,9 @@ const ROOT = join(import.meta.dirname, '..');
 const SOURCE_FOLDERS = ['history', 'harness', 'systems', 'checkers', 'nemesis', 'workloads', 'bench'];
 const PORCUPINE_FOLDER = 'checkers/porcupine';
 /** Tests run from source. So do the test helpers in `harness/`, which find fixtures relative to their own location. */
-const FROM_SOURCE = /\.test\.tsx?$|^testing\/|^harness\/(.*\/)?testing\//;
+const RUN_FROM_SOURCE_PATTERN = /\.test\.tsx?$|^testing\/|^harness\/(.*\/)?testing\//;
 
-const isBuilt = (file: string): boolean => /\.c?tsx?$/.test(file) && !FROM_SOURCE.test(file);
+const isBuilt = (file: string): boolean => /\.c?tsx?$/.test(file) && !RUN_FROM_SOURCE_PATTERN.test(file);
 
 export const fromBuild: Plugin = {
   name: 'from-build',

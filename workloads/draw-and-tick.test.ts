@@ -14,11 +14,11 @@ function random(): Random {
 describe('draw', () => {
   test('the random-token workload `draw` generates reads and draws on all keys, without arguments', () => {
     const generator = draw.generator({ keys: 3, ops: draw.functions }, random());
-    const made = Array.from({ length: 300 }, () => generator.next(0));
-    expect(new Set(made.map(({ f, key }) => `${f} ${key}`))).toEqual(
+    const invocations = Array.from({ length: 300 }, () => generator.next(0));
+    expect(new Set(invocations.map(({ f, key }) => `${f} ${key}`))).toEqual(
       new Set(['read', 'draw'].flatMap((f) => ['k1', 'k2', 'k3'].map((key) => `${f} ${key}`))),
     );
-    expect(made.every(({ value }) => value === undefined)).toBe(true);
+    expect(invocations.every(({ value }) => value === undefined)).toBe(true);
     expect(generator.final()).toEqual(['k1', 'k2', 'k3'].map((key) => ({ f: 'read', key })));
   });
 
@@ -32,8 +32,8 @@ describe('draw', () => {
     expect(draw.fromClient({ f: 'draw', key: 'k1' }, token)).toEqual(token);
     expect(draw.fromClient({ f: 'read', key: 'k1' }, token)).toEqual(token);
     expect(draw.fromClient({ f: 'read', key: 'k1' }, { type: 'ok' })).toEqual({ type: 'ok', value: null });
-    const doubt = { type: 'info', error: 'timeout' } as const;
-    expect(draw.fromClient({ f: 'draw', key: 'k1' }, doubt)).toEqual(doubt);
+    const timeoutCompletion = { type: 'info', error: 'timeout' } as const;
+    expect(draw.fromClient({ f: 'draw', key: 'k1' }, timeoutCompletion)).toEqual(timeoutCompletion);
   });
 });
 

@@ -44,7 +44,7 @@ class LeaseGenerator implements Generator {
   /** The `acquire` of the lease that each process believes it holds. */
   readonly #heldLeases = new Map<number, Invocation>();
   /** The `acquire` operations in progress. */
-  readonly #waiting = new Set<Invocation>();
+  readonly #pendingAcquires = new Set<Invocation>();
   readonly #processes = new WeakMap<Invocation, number>();
 
   constructor({ keys, ops }: WorkloadOptions, random: Random) {
@@ -54,25 +54,25 @@ class LeaseGenerator implements Generator {
   }
 
   next(process: number): Invocation {
-    const drawn = this.#weights.draw(this.#random);
-    const held = this.#heldLeases.get(process);
-    if (drawn === 'revoke') {
-      const others = [...this.#waiting, ...this.#heldLeases.values()];
-      if (others.length > 0) return { ...others[this.#random.int(others.length)]!, f: drawn };
+    const drawnFunction = this.#weights.draw(this.#random);
+    const heldLease = this.#heldLeases.get(process);
+    if (drawnFunction === 'revoke') {
+      const others = [...this.#pendingAcquires, ...this.#heldLeases.values()];
+      if (others.length > 0) return { ...others[this.#random.int(others.length)]!, f: drawnFunction };
     }
-    const f = drawn === 'revoke' ? 'acquire' : drawn;
+    const f = drawnFunction === 'revoke' ? 'acquire' : drawnFunction;
     const invocation =
-      held === undefined || f === 'acquire'
+      heldLease === undefined || f === 'acquire'
         ? this.#acquire(1 + this.#random.int(this.#keys))
-        : { ...held, f };
+        : { ...heldLease, f };
     if (invocation.f !== 'renew') this.#heldLeases.delete(process);
-    if (invocation.f === 'acquire') this.#waiting.add(invocation);
+    if (invocation.f === 'acquire') this.#pendingAcquires.add(invocation);
     this.#processes.set(invocation, process);
     return invocation;
   }
 
   completed(invocation: Invocation, { type }: Completion): void {
-    this.#waiting.delete(invocation);
+    this.#pendingAcquires.delete(invocation);
     const process = this.#processes.get(invocation);
     if (process === undefined) return;
     if (type !== 'ok') this.#heldLeases.delete(process);

@@ -54,13 +54,13 @@ class LockGenerator implements Generator {
 
   /** A process that holds no lock always acquires, and a process that holds every lock always releases. */
   next(process: number): Invocation {
-    const drawn = this.#weights.draw(this.#random);
+    const drawnFunction = this.#weights.draw(this.#random);
     const pick = this.#random.int(RANDOM_RESOLUTION);
-    const held = this.#heldLocks.get(process) ?? [];
-    const others = this.#locks.filter((key) => !held.includes(key));
-    const f = held.length === 0 ? 'acquire' : others.length === 0 ? 'release' : drawn;
-    const among = f === 'release' ? held : others;
-    const key = among[pick % among.length]!;
+    const heldLocks = this.#heldLocks.get(process) ?? [];
+    const others = this.#locks.filter((key) => !heldLocks.includes(key));
+    const f = heldLocks.length === 0 ? 'acquire' : others.length === 0 ? 'release' : drawnFunction;
+    const candidates = f === 'release' ? heldLocks : others;
+    const key = candidates[pick % candidates.length]!;
     const invocation = { f, key, value: holderName(process) };
     this.#pendingAttempts.set(invocation, { process, key });
     return invocation;
@@ -75,13 +75,13 @@ class LockGenerator implements Generator {
     if (attempt === undefined) return;
     this.#pendingAttempts.delete(invocation);
     const { process, key } = attempt;
-    const held = this.#heldLocks.get(process) ?? [];
+    const heldLocks = this.#heldLocks.get(process) ?? [];
     if (type === 'info') {
       // An unknown outcome ends the process, and no other process can release its locks.
       this.#heldLocks.delete(process);
-      for (const lost of new Set([...held, key])) this.#replaceLock(lost);
+      for (const lost of new Set([...heldLocks, key])) this.#replaceLock(lost);
     } else if (type === 'ok') {
-      const rest = held.filter((other) => other !== key);
+      const rest = heldLocks.filter((other) => other !== key);
       this.#heldLocks.set(process, invocation.f === 'acquire' ? [...rest, key] : rest);
     }
   }

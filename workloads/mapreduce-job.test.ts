@@ -18,7 +18,7 @@ function drawInvocations(generator: Generator, count: number): Invocation[] {
 }
 
 describe('generated jobs', () => {
-  test('the same seed generates the same jobs, and another seed different ones', () => {
+  test('the MapReduce workload generates the same jobs for the same seed, and different ones for another', () => {
     expect(drawInvocations(generatorOf(1, 20, DEFAULT_WEIGHTS), 100)).toEqual(
       drawInvocations(generatorOf(1, 20, DEFAULT_WEIGHTS), 100),
     );
@@ -49,10 +49,10 @@ describe('generated jobs', () => {
   });
 
   test('the MapReduce workload reads only the outputs of submitted jobs', () => {
-    const asked = new Set<string>();
+    const submittedKeys = new Set<string>();
     for (const { f, key } of drawInvocations(generatorOf(5, 30, { run: 1, output: 1 }), 200)) {
-      if (f === 'run') asked.add(key!);
-      else if (asked.size > 0) expect(asked).toContain(key);
+      if (f === 'run') submittedKeys.add(key!);
+      else if (submittedKeys.size > 0) expect(submittedKeys).toContain(key);
     }
   });
 

@@ -38,10 +38,11 @@ class JobGenerator implements Generator {
   next(): Invocation {
     const f = this.#drawFunction();
     if (f === 'run' || f === 'run-module') return this.#run(f);
-    const known = this.#jobs.length === 0 ? undefined : this.#jobs[this.#random.int(this.#jobs.length)]!;
+    const existingJob =
+      this.#jobs.length === 0 ? undefined : this.#jobs[this.#random.int(this.#jobs.length)]!;
     // No job has been submitted yet, so `output` can only check that a job is absent.
-    if (known === undefined) return f === 'output' ? { f, key: 'k1' } : this.#run('run');
-    return f === 'output' ? { f, key: known.key } : sequentialInvocation(known);
+    if (existingJob === undefined) return f === 'output' ? { f, key: 'k1' } : this.#run('run');
+    return f === 'output' ? { f, key: existingJob.key } : sequentialInvocation(existingJob);
   }
 
   listed({ f, key, value }: Invocation): void {
@@ -56,12 +57,12 @@ class JobGenerator implements Generator {
 
   /** Consumes the same random numbers regardless of earlier jobs, so that an extra job does not change later jobs. */
   #run(f: 'run' | 'run-module'): Invocation {
-    const [again, which] = [this.#random.int(100), this.#random.int(RANDOM_RESOLUTION)];
+    const [resubmitDraw, jobDraw] = [this.#random.int(100), this.#random.int(RANDOM_RESOLUTION)];
     const spec = this.#drawSpec(f);
-    const known = this.#jobs.filter((job) => job.f === f);
+    const existingJobs = this.#jobs.filter((job) => job.f === f);
     const isFull = this.#jobs.length >= this.#options.keys;
-    if (known.length > 0 && (isFull || again < RESUBMIT_PERCENT)) {
-      const { key, spec } = known[which % known.length]!;
+    if (existingJobs.length > 0 && (isFull || resubmitDraw < RESUBMIT_PERCENT)) {
+      const { key, spec } = existingJobs[jobDraw % existingJobs.length]!;
       return { f, key, value: spec };
     }
     const key = `k${this.#jobs.length + 1}`;

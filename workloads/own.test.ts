@@ -44,8 +44,8 @@ describe('a stack whose client names its operations put and take', () => {
 
   test('a plan with its own workload round-trips through YAML', () => {
     const plan = planOf(STACK_WORKLOAD);
-    const again = resolvePlan(stringifyPlan(plan), 'p.yaml', {}, catalogue);
-    expect(again).toEqual({ plan });
+    const reloaded = resolvePlan(stringifyPlan(plan), 'p.yaml', {}, catalogue);
+    expect(reloaded).toEqual({ plan });
   });
 });
 
@@ -58,36 +58,36 @@ test.each<[string, string]>([
   ['{ model: stack, functions: { push: { value: item } } }', 'a string with the counter {n}'],
   ['{ model: multi-register, functions: { txn: {} } }', 'missing field `value`'],
   ['{}', 'missing field `name`'],
-])('the workload %s is rejected with "%s"', (workload, said) => {
-  expect(() => planOf(workload)).toThrow(said);
+])('the workload %s is rejected with "%s"', (workload, expectedMessage) => {
+  expect(() => planOf(workload)).toThrow(expectedMessage);
 });
 
 describe.each(Object.keys(models).filter((name) => name !== 'multi-register'))('%s', (model) => {
-  const own: OwnWorkload = { model, functions: defaultFunctions(model) };
-  const workload = ownWorkload(own);
+  const definition: OwnWorkload = { model, functions: defaultFunctions(model) };
+  const workload = ownWorkload(definition);
 
   test('each operation that a custom workload generates is legal for the model if all earlier outcomes are unknown', () => {
     const generator = workload.generator({ keys: 2, ops: workload.functions }, createRandom(1));
     const { init, step } = workload.model!;
     const states = new Map<string | undefined, unknown>();
-    const drawn = new Set<string>();
+    const drawnFunctions = new Set<string>();
     for (let i = 0; i < 200; i++) {
       const invocation = generator.next(0);
       const { f, key } = invocation;
-      drawn.add(f);
+      drawnFunctions.add(f);
       const state = step(states.get(key) ?? init(), { ...invocation, process: 0 }, undefined);
       expect(state, JSON.stringify(invocation)).not.toBe(ILLEGAL);
       states.set(key, state);
       generator.completed?.(invocation, { type: 'ok' });
     }
-    expect([...drawn].sort()).toEqual(Object.keys(models[model]!.functions).sort());
+    expect([...drawnFunctions].sort()).toEqual(Object.keys(models[model]!.functions).sort());
   });
 });
 
 test("generated values follow the plan's value specification", () => {
   const drawnWith = (value: OwnWorkload['functions'][string]['value']) => {
-    const own: OwnWorkload = { model: 'set', functions: { add: { weight: 1, value } } };
-    const workload = ownWorkload(own);
+    const definition: OwnWorkload = { model: 'set', functions: { add: { weight: 1, value } } };
+    const workload = ownWorkload(definition);
     const generator = workload.generator({ keys: 1, ops: workload.functions }, createRandom(3));
     return new Set(Array.from({ length: 100 }, () => generator.next(0).value));
   };

@@ -58,11 +58,11 @@ export function needsExplicitValues(model: string, f: string): boolean {
 /** Matches signatures such as `count, or 1`. */
 const isOptional = (takes: string): boolean => takes.includes(', or ');
 
-export function ownWorkload(own: OwnWorkload): Workload {
-  const { model, functions } = own;
+export function ownWorkload(definition: OwnWorkload): Workload {
+  const { model, functions } = definition;
   const names = Object.keys(functions);
   const wordOf = (f: string): string => functions[f]?.word ?? f;
-  const isOfNumbers = !takesText(own) && names.every((f) => isNumeric(functions[f]!.value));
+  const isOfNumbers = !takesText(definition) && names.every((f) => isNumeric(functions[f]!.value));
   return {
     name: model,
     about: `operations defined in the plan, on ${models[model]!.summary}`,
@@ -71,7 +71,7 @@ export function ownWorkload(own: OwnWorkload): Workload {
     needs: names.filter((f) => functions[f]!.weight > 0).map(wordOf),
     words: Object.fromEntries(names.map((f) => [f, wordOf(f)])),
     checks: ['linearizable'],
-    generator: (options, random) => new CustomWorkloadGenerator(own, options, random),
+    generator: (options, random) => new CustomWorkloadGenerator(definition, options, random),
     toClient: (invocation) => ({ ...invocation, f: wordOf(invocation.f) }),
     fromClient: ({ f }, completion) => fromClient(signatureOf(model, f), isOfNumbers, completion),
     model: models[model]!.make(),
@@ -123,13 +123,13 @@ class CustomWorkloadGenerator implements Generator {
   readonly #reads: readonly string[];
   readonly #usesStringValues: boolean;
 
-  constructor(own: OwnWorkload, { keys, ops }: WorkloadOptions, random: Random) {
-    const names = Object.keys(own.functions);
-    this.#definition = own;
+  constructor(definition: OwnWorkload, { keys, ops }: WorkloadOptions, random: Random) {
+    const names = Object.keys(definition.functions);
+    this.#definition = definition;
     this.#weights = new Weights(ops, names);
     this.#random = random;
-    this.#usesStringValues = takesText(own);
-    const hasKeys = models[own.model]!.make().keyOf !== undefined;
+    this.#usesStringValues = takesText(definition);
+    const hasKeys = models[definition.model]!.make().keyOf !== undefined;
     this.#objects = Array.from({ length: hasKeys ? keys : 1 }, (_, index) => ({
       key: hasKeys ? keyName(index + 1) : undefined,
       valueCount: 0,
@@ -137,7 +137,7 @@ class CustomWorkloadGenerator implements Generator {
       lastWritten: null,
     }));
     this.#reads = names.filter((f) => {
-      const { argumentType, resultType } = signatureOf(own.model, f);
+      const { argumentType, resultType } = signatureOf(definition.model, f);
       return resultType !== '' && (argumentType === '' || isOptional(argumentType));
     });
   }
@@ -202,8 +202,8 @@ class CustomWorkloadGenerator implements Generator {
     if (!GENERATED_TYPES.includes(argumentType)) return undefined;
     // Query a value that is plausibly present, so that both hits and misses occur.
     if (resultType !== '') return 1 + this.#random.int(object.valueCount + 1);
-    const made = ++object.valueCount;
-    const written = this.#usesStringValues ? ` ${made}` : made;
+    const valueNumber = ++object.valueCount;
+    const written = this.#usesStringValues ? ` ${valueNumber}` : valueNumber;
     return argumentType === '[expected, new]' ? [object.lastWritten, written] : written;
   }
 }

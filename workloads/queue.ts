@@ -29,7 +29,7 @@ export const queue: Workload = {
 
 interface QueueState {
   readonly key: string;
-  enqueued: number;
+  enqueuedCount: number;
   /** An upper bound on the number of elements in the queue. */
   maxSize: number;
 }
@@ -44,7 +44,7 @@ class QueueGenerator implements Generator {
     this.#random = random;
     this.#queues = Array.from({ length: keys }, (_, index) => ({
       key: keyName(index + 1),
-      enqueued: 0,
+      enqueuedCount: 0,
       maxSize: 0,
     }));
   }
@@ -54,7 +54,7 @@ class QueueGenerator implements Generator {
     const queue = this.#queues[this.#random.int(this.#queues.length)]!;
     if (f === 'dequeue') return { f, key: queue.key };
     queue.maxSize++;
-    return { f, key: queue.key, value: ++queue.enqueued };
+    return { f, key: queue.key, value: ++queue.enqueuedCount };
   }
 
   listed({ f, key }: Invocation): void {

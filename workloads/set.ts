@@ -34,13 +34,16 @@ class SetGenerator implements Generator {
   readonly #weights: Weights;
   readonly #random: Random;
   /** The sets that currently receive additions. */
-  readonly #activeSets: { key: string; added: number }[];
+  readonly #activeSets: { key: string; addedCount: number }[];
   #setCount: number;
 
   constructor({ keys, ops }: WorkloadOptions, random: Random) {
     this.#weights = new Weights(ops, Object.keys(FUNCTIONS));
     this.#random = random;
-    this.#activeSets = Array.from({ length: keys }, (_, index) => ({ key: keyName(index + 1), added: 0 }));
+    this.#activeSets = Array.from({ length: keys }, (_, index) => ({
+      key: keyName(index + 1),
+      addedCount: 0,
+    }));
     this.#setCount = keys;
   }
 
@@ -50,8 +53,8 @@ class SetGenerator implements Generator {
     const set = this.#activeSets[at]!;
     const { key } = set;
     if (f === 'read') return { f, key };
-    const value = ++set.added;
-    if (value === ELEMENTS_PER_SET) this.#activeSets[at] = { key: keyName(++this.#setCount), added: 0 };
+    const value = ++set.addedCount;
+    if (value === ELEMENTS_PER_SET) this.#activeSets[at] = { key: keyName(++this.#setCount), addedCount: 0 };
     return { f, key, value };
   }
 

@@ -19,9 +19,9 @@ test.each(['list-append', 'rw-register', 'long-fork'])(
     let index = 0;
     const invoke = (steps: readonly Step[]): void => {
       const answered = steps.map(([f, key, value]): Json => {
-        const held = store.get(key) ?? [];
-        if (f === 'r') return [f, key, name === 'list-append' ? held : (held.at(-1) ?? null)];
-        store.set(key, [...held, value]);
+        const list = store.get(key) ?? [];
+        if (f === 'r') return [f, key, name === 'list-append' ? list : (list.at(-1) ?? null)];
+        store.set(key, [...list, value]);
         return [f, key, value];
       });
       const op = { process: 0, f: 'txn' };
@@ -38,6 +38,6 @@ test.each(['list-append', 'rw-register', 'long-fork'])(
     expect(checker.finish()).toMatchObject({ verdict: 'valid' });
     expect([...store.keys()].filter((key) => !read.has(key))).toEqual([]);
     expect(store.size).toBeGreaterThan(3);
-    expect(Math.max(...[...store.values()].map((held) => held.length))).toBeLessThanOrEqual(32);
+    expect(Math.max(...[...store.values()].map((list) => list.length))).toBeLessThanOrEqual(32);
   },
 );

@@ -15,7 +15,7 @@ const WATCHER_COUNT = 8;
 /** The number of watchers that also reconnect voluntarily. The other watchers keep their streams open across faults. */
 const RECONNECTING_WATCHERS = 2;
 /** How far behind the newest position a trim or a rewound stream may be. */
-const MAX_REWIND = 20;
+const MAX_REWIND_POSITIONS = 20;
 const FINAL_STREAM = 'final';
 
 export const watch: Workload = {
@@ -39,7 +39,7 @@ interface Watcher {
   stream: string;
   /** `broken`: the stream must be closed, because it has ended or may have lost items. */
   state: 'closed' | 'open' | 'broken';
-  next: number;
+  nextPosition: number;
   isBusy: boolean;
 }
 
@@ -64,7 +64,7 @@ class WatchGenerator implements Generator {
     this.#watchers = Array.from({ length: WATCHER_COUNT }, () => ({
       stream: '',
       state: 'closed',
-      next: 0,
+      nextPosition: 0,
       isBusy: false,
     }));
   }
@@ -81,7 +81,7 @@ class WatchGenerator implements Generator {
       return { f, value: keys.map((one) => [one, this.#nextValue()]) };
     }
     if (f === 'trim' && this.#newestPosition > this.#trimmedUpTo) {
-      const lag = this.#random.int(2) * this.#random.int(MAX_REWIND);
+      const lag = this.#random.int(2) * this.#random.int(MAX_REWIND_POSITIONS);
       this.#trimmedUpTo = Math.max(this.#trimmedUpTo + 1, this.#newestPosition - lag);
       return { f, value: this.#trimmedUpTo };
     }
@@ -89,8 +89,8 @@ class WatchGenerator implements Generator {
     if (f === 'put' || f === 'trim' || free.length === 0) return { f: 'put', key, value: this.#nextValue() };
     const restless = free.filter((watcher) => this.#watchers.indexOf(watcher) < RECONNECTING_WATCHERS);
     const reconnects = f !== 'poll' && restless.length > 0;
-    const among = reconnects ? restless : free;
-    return this.#watcherInvocation(among[this.#random.int(among.length)]!, reconnects);
+    const candidates = reconnects ? restless : free;
+    return this.#watcherInvocation(candidates[this.#random.int(candidates.length)]!, reconnects);
   }
 
   completed({ f, key }: Invocation, { type, value }: Completion): void {
@@ -103,10 +103,10 @@ class WatchGenerator implements Generator {
     else watcher.state = type === 'ok' ? 'open' : 'broken';
     if (f !== 'poll' || type !== 'ok') return;
     for (const item of parseItems(value) ?? []) {
-      watcher.next = positionAfter(item, watcher.next);
+      watcher.nextPosition = positionAfter(item, watcher.nextPosition);
       if (!('ended' in item)) continue;
       watcher.state = 'broken';
-      watcher.next = Math.max(watcher.next, item.oldest ?? 0);
+      watcher.nextPosition = Math.max(watcher.nextPosition, item.oldest ?? 0);
     }
   }
 
@@ -122,7 +122,7 @@ class WatchGenerator implements Generator {
   isSettled({ f, key }: Invocation, { value }: Completion): boolean {
     if (f !== 'poll') return true;
     const items = parseItems(value) ?? [];
-    const before = this.#watchers.find(({ stream }) => stream === key)?.next ?? 0;
+    const before = this.#watchers.find(({ stream }) => stream === key)?.nextPosition ?? 0;
     const next = items.reduce((position, item) => positionAfter(item, position), before);
     return this.#newestPosition === 0 || next > this.#newestPosition || items.some((item) => 'ended' in item);
   }
@@ -132,13 +132,15 @@ class WatchGenerator implements Generator {
     if (watcher.state === 'open' && !reconnects) return { f: 'poll', key: watcher.stream };
     if (watcher.state !== 'closed') return { f: 'close', key: watcher.stream };
     // Sometimes rewind, because servers use different code paths for past changes and for new changes.
-    if (this.#random.int(3) === 0) watcher.next = Math.max(0, watcher.next - this.#random.int(MAX_REWIND));
+    if (this.#random.int(3) === 0)
+      watcher.nextPosition = Math.max(0, watcher.nextPosition - this.#random.int(MAX_REWIND_POSITIONS));
     // Mostly skip trimmed positions. Otherwise frequent trims would end every new stream before it delivers anything.
-    if (watcher.next < this.#trimmedUpTo && this.#random.int(4) > 0) watcher.next = this.#trimmedUpTo;
+    if (watcher.nextPosition < this.#trimmedUpTo && this.#random.int(4) > 0)
+      watcher.nextPosition = this.#trimmedUpTo;
     if (this.#maxOpenOffset !== undefined)
-      watcher.next = this.#newestPosition + 1 + this.#random.int(this.#maxOpenOffset);
+      watcher.nextPosition = this.#newestPosition + 1 + this.#random.int(this.#maxOpenOffset);
     watcher.stream = `s${++this.#streams}`;
-    return { f: 'open', key: watcher.stream, value: { from: watcher.next } };
+    return { f: 'open', key: watcher.stream, value: { from: watcher.nextPosition } };
   }
 
   #nextValue(): string {

@@ -8,11 +8,11 @@ export class Weights {
   readonly #weights: readonly (readonly [f: string, weight: number])[];
   readonly #total: number;
 
-  /** `known` lists the workload's functions. Throws if another function has a positive weight. */
-  constructor(ops: { readonly [f: string]: number }, known: readonly string[]) {
+  /** `knownFunctions` lists the workload's functions. Throws if another function has a positive weight. */
+  constructor(ops: { readonly [f: string]: number }, knownFunctions: readonly string[]) {
     this.#weights = Object.entries(ops).filter(([, weight]) => weight > 0);
     for (const [f] of this.#weights) {
-      if (!known.includes(f)) throw new RangeError(`this workload has no function ${f}`);
+      if (!knownFunctions.includes(f)) throw new RangeError(`this workload has no function ${f}`);
     }
     this.#total = this.#weights.reduce((sum, [, weight]) => sum + weight, 0);
     if (this.#total === 0) throw new RangeError('no function has a weight above 0');

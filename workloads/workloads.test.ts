@@ -19,22 +19,22 @@ class Store {
   readonly #values = new Map<string, string>();
 
   invoke({ f, key = '', value }: Invocation): Completion {
-    const held = this.#values.get(key) ?? null;
+    const currentValue = this.#values.get(key) ?? null;
     switch (f) {
       case 'get':
-        return { type: 'ok', value: held, node: 'n1' };
+        return { type: 'ok', value: currentValue, node: 'n1' };
       case 'put':
         this.#values.set(key, value as string);
         return { type: 'ok' };
       case 'append':
-        this.#values.set(key, (held ?? '') + (value as string));
+        this.#values.set(key, (currentValue ?? '') + (value as string));
         return { type: 'ok' };
       case 'delete':
         this.#values.delete(key);
         return { type: 'ok' };
       case 'cas': {
         const [expected, next] = value as [string, string];
-        if (held !== expected) return { type: 'fail', error: CAS_MISMATCH_ERROR };
+        if (currentValue !== expected) return { type: 'fail', error: CAS_MISMATCH_ERROR };
         this.#values.set(key, next);
         return { type: 'ok' };
       }
@@ -145,8 +145,8 @@ describe.each([kv, register])('$name', (workload) => {
 
   test('a client receives only the operations that the workload declares', () => {
     const generator = workload.generator({ keys: 3, ops: workload.functions }, randomOf(7));
-    const known = Object.keys(workload.functions).map((f) => workload.words?.[f] ?? f);
-    for (let i = 0; i < 500; i++) expect(known).toContain(workload.toClient(generator.next(0)).f);
+    const knownFunctions = Object.keys(workload.functions).map((f) => workload.words?.[f] ?? f);
+    for (let i = 0; i < 500; i++) expect(knownFunctions).toContain(workload.toClient(generator.next(0)).f);
   });
 
   test('a key-value workload rejects unknown functions and all-zero weights', () => {
@@ -188,8 +188,8 @@ describe('the register on a key-value client', () => {
       { f: 'cas', key: 'k2', value: [17, 18] },
       { f: 'cas', key: 'k2', value: ['17', '18'] },
     ],
-  ])('the register operation %j is translated to a key-value operation', (own, client) => {
-    expect(register.toClient(own)).toEqual(client);
+  ])('the register operation %j is translated to a key-value operation', (workloadInvocation, client) => {
+    expect(register.toClient(workloadInvocation)).toEqual(client);
   });
 
   test.each<[string, Json, Json]>([

@@ -25,7 +25,7 @@ export class EventQueue<T> {
   }
 
   /** Removes and returns the earliest event, or undefined if the queue is empty. */
-  next(): EventQueueEntry<T> | undefined {
+  takeEarliest(): EventQueueEntry<T> | undefined {
     const first = this.#heap[0];
     const last = this.#heap.pop();
     if (last === undefined || last === first) return first;

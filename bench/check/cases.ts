@@ -26,7 +26,7 @@ export interface HistorySpec {
   readonly model: 'register' | 'kv' | 'queue' | 'set';
   readonly traffic: TrafficSettings;
   /** Position of an injected stale read, as a fraction of the history's length. */
-  readonly stale?: number;
+  readonly staleReadPosition?: number;
 }
 
 /** Checks one history repeatedly in one process. */
@@ -37,11 +37,11 @@ export interface CheckCase extends NamedCase {
   /** Use the online checker, one event at a time. */
   readonly online?: boolean;
   /** Check an array of operations, so that reading, validating and partitioning are timed too. */
-  readonly plain?: boolean;
+  readonly usesOperationArray?: boolean;
 }
 
 /** Counts how many of several histories are decided within the time limit. */
-export interface ShareCase extends NamedCase {
+export interface DecidedShareCase extends NamedCase {
   readonly kind: 'share';
   readonly files: readonly HistorySpec[];
   readonly seconds: number;
@@ -53,7 +53,7 @@ export interface CommandCase extends NamedCase {
   readonly file: HistorySpec;
 }
 
-export type Case = CheckCase | ShareCase | CommandCase;
+export type Case = CheckCase | DecidedShareCase | CommandCase;
 
 const MILLION = 1_000_000;
 const REGISTER_WEIGHTS = { read: 2, write: 1, cas: 1 };
@@ -66,7 +66,7 @@ const QUEUE_WEIGHTS = { enqueue: 1, dequeue: 1 };
 /** Reads are rare, because each returns the whole set. */
 const SET_WEIGHTS = { add: 1999, read: 1 };
 
-type TrafficOverrides = Pick<TrafficSettings, 'operations' | 'clients' | 'unknown'> &
+type TrafficOverrides = Pick<TrafficSettings, 'operations' | 'clients' | 'unknownOutcomeFraction'> &
   Partial<TrafficSettings>;
 
 function registerHistory({ values = 5, ...rest }: TrafficOverrides): HistorySpec {
@@ -83,17 +83,19 @@ function collectionHistory(model: 'queue' | 'set', traffic: TrafficOverrides): H
 }
 
 /** Returns a case name such as `register, 5 values, 10 clients, 5 % unknown, 100k ops`. */
-function nameOf({ model, traffic, stale }: HistorySpec): string {
-  const { keys, values, clients, unknown, operations, weights } = traffic;
+function nameOf({ model, traffic, staleReadPosition }: HistorySpec): string {
+  const { keys, values, clients, unknownOutcomeFraction, operations, weights } = traffic;
   return [
     model,
     ...(keys > 1 ? [`${keys} keys`] : []),
     ...('append' in weights ? [weights['put'] === 1 ? 'long appends' : 'appends'] : []),
     ...(model === 'register' ? [values === 'unique' ? 'unique values' : `${values} values`] : []),
     `${clients} clients`,
-    ...(unknown > 0 ? [`${unknown * 100} % unknown`] : []),
+    ...(unknownOutcomeFraction > 0 ? [`${unknownOutcomeFraction * 100} % unknown`] : []),
     `${formatCount(operations)} ops`,
-    ...(stale === undefined ? [] : [`stale read ${stale === 0.5 ? 'in the middle' : 'at the end'}`]),
+    ...(staleReadPosition === undefined
+      ? []
+      : [`stale read ${staleReadPosition === 0.5 ? 'in the middle' : 'at the end'}`]),
   ].join(', ');
 }
 
@@ -110,7 +112,7 @@ function generalSearchCase(file: HistorySpec): CheckCase {
 }
 
 function arrayCase(file: HistorySpec): CheckCase {
-  return { kind: 'check', name: `from an array: ${nameOf(file)}`, file, goals: {}, plain: true };
+  return { kind: 'check', name: `from an array: ${nameOf(file)}`, file, goals: {}, usesOperationArray: true };
 }
 
 function onlineCase(file: HistorySpec, goals: Goals = { eventsPerSecond: 200_000 }): CheckCase {
@@ -118,16 +120,16 @@ function onlineCase(file: HistorySpec, goals: Goals = { eventsPerSecond: 200_000
 }
 
 function staleReadCase(file: HistorySpec, part: number, goals: Goals): CheckCase {
-  return checkCase({ ...file, stale: part }, goals);
+  return checkCase({ ...file, staleReadPosition: part }, goals);
 }
 
 function commandCase(file: HistorySpec, goals: Goals): CommandCase {
   return { kind: 'command', name: `faultline check: ${nameOf(file)}`, file, goals };
 }
 
-function decidedShareCase(clients: number, operations: number): ShareCase {
+function decidedShareCase(clients: number, operations: number): DecidedShareCase {
   const files = Array.from({ length: 10 }, (_, i) =>
-    registerHistory({ clients, operations, unknown: [0, 0.01, 0.05][i % 3]!, seed: i + 1 }),
+    registerHistory({ clients, operations, unknownOutcomeFraction: [0, 0.01, 0.05][i % 3]!, seed: i + 1 }),
   );
   return {
     kind: 'share',
@@ -151,94 +153,134 @@ const STALE_READ_GOALS: Goals = { seconds: 0.5, explainedSeconds: 0.5, counterex
 
 export const cases: readonly Case[] = [
   ...cartesianProduct([5, 10, 25, 50], [0, 0.01, 0.05], [1000, 10_000, 100_000]).map(
-    ([clients, unknown, operations]) =>
-      checkCase(registerHistory({ clients, unknown, operations }), clients <= 10 ? FAST_REGISTER : {}),
+    ([clients, unknownOutcomeFraction, operations]) =>
+      checkCase(
+        registerHistory({ clients, unknownOutcomeFraction, operations }),
+        clients <= 10 ? FAST_REGISTER : {},
+      ),
   ),
-  checkCase(registerHistory({ clients: 50, unknown: 0, operations: 100 })),
-  ...cartesianProduct([5, 10, 25, 50], [0, 0.05], [100_000]).map(([clients, unknown, operations]) =>
-    checkCase(registerHistory({ clients, unknown, operations, values: 'unique' }), FAST_REGISTER),
+  checkCase(registerHistory({ clients: 50, unknownOutcomeFraction: 0, operations: 100 })),
+  ...cartesianProduct([5, 10, 25, 50], [0, 0.05], [100_000]).map(
+    ([clients, unknownOutcomeFraction, operations]) =>
+      checkCase(
+        registerHistory({ clients, unknownOutcomeFraction, operations, values: 'unique' }),
+        FAST_REGISTER,
+      ),
   ),
 
-  checkCase(kvHistory({ keys: 100, clients: 10, unknown: 0, operations: MILLION }), { seconds: 1 }),
+  checkCase(kvHistory({ keys: 100, clients: 10, unknownOutcomeFraction: 0, operations: MILLION }), {
+    seconds: 1,
+  }),
   ...[100_000, MILLION].map((operations) =>
-    checkCase(kvHistory({ keys: 10, clients: 50, unknown: 0, operations }), { seconds: 1, megabytes: 1000 }),
-  ),
-  ...[10, 100, 1000].map((keys) =>
-    checkCase(kvHistory({ keys, clients: 50, unknown: 0.05, operations: MILLION }), {
+    checkCase(kvHistory({ keys: 10, clients: 50, unknownOutcomeFraction: 0, operations }), {
       seconds: 1,
       megabytes: 1000,
     }),
   ),
-  arrayCase(kvHistory({ keys: 100, clients: 10, unknown: 0, operations: MILLION })),
-  arrayCase(kvHistory({ keys: 1000, clients: 50, unknown: 0.05, operations: MILLION })),
-  arrayCase(registerHistory({ clients: 10, unknown: 0, operations: 100_000 })),
+  ...[10, 100, 1000].map((keys) =>
+    checkCase(kvHistory({ keys, clients: 50, unknownOutcomeFraction: 0.05, operations: MILLION }), {
+      seconds: 1,
+      megabytes: 1000,
+    }),
+  ),
+  arrayCase(kvHistory({ keys: 100, clients: 10, unknownOutcomeFraction: 0, operations: MILLION })),
+  arrayCase(kvHistory({ keys: 1000, clients: 50, unknownOutcomeFraction: 0.05, operations: MILLION })),
+  arrayCase(registerHistory({ clients: 10, unknownOutcomeFraction: 0, operations: 100_000 })),
   ...[APPEND_WEIGHTS, LONG_APPENDS].map((weights) =>
-    checkCase(kvHistory({ keys: 10, weights, clients: 50, unknown: 0.05, operations: 100_000 }), {
+    checkCase(
+      kvHistory({ keys: 10, weights, clients: 50, unknownOutcomeFraction: 0.05, operations: 100_000 }),
+      {
+        seconds: 2,
+      },
+    ),
+  ),
+
+  ...cartesianProduct([5, 10, 50], [0, 0.01, 0.05], [0.5, 0.97]).map(
+    ([clients, unknownOutcomeFraction, part]) =>
+      staleReadCase(
+        registerHistory({ clients, unknownOutcomeFraction, operations: 100_000, values: 'unique' }),
+        part,
+        STALE_READ_GOALS,
+      ),
+  ),
+  ...[0, 0.05].map((unknownOutcomeFraction) =>
+    staleReadCase(
+      kvHistory({ keys: 10, clients: 50, unknownOutcomeFraction, operations: 100_000 }),
+      0.5,
+      STALE_READ_GOALS,
+    ),
+  ),
+  ...cartesianProduct([5, 10], [0, 0.01], [0.5]).map(([clients, unknownOutcomeFraction, part]) =>
+    staleReadCase(
+      registerHistory({ clients, unknownOutcomeFraction, operations: 10_000, values: 'unique' }),
+      part,
+      STALE_READ_GOALS,
+    ),
+  ),
+
+  ...cartesianProduct([5, 10], [0, 0.05], [1000, 10_000]).map(
+    ([clients, unknownOutcomeFraction, operations]) =>
+      generalSearchCase(registerHistory({ clients, unknownOutcomeFraction, operations })),
+  ),
+  generalSearchCase(
+    registerHistory({ clients: 5, unknownOutcomeFraction: 0, operations: 10_000, values: 'unique' }),
+  ),
+  generalSearchCase(kvHistory({ keys: 100, clients: 10, unknownOutcomeFraction: 0, operations: 100_000 })),
+  generalSearchCase(kvHistory({ keys: 100, clients: 10, unknownOutcomeFraction: 0.01, operations: 100_000 })),
+  generalSearchCase(kvHistory({ keys: 10, clients: 10, unknownOutcomeFraction: 0, operations: 10_000 })),
+  generalSearchCase(
+    staleReadCase(
+      registerHistory({ clients: 5, unknownOutcomeFraction: 0, operations: 10_000, values: 'unique' }),
+      0.5,
+      {},
+    ).file,
+  ),
+
+  ...(['queue', 'set'] as const).map((model) =>
+    checkCase(collectionHistory(model, { clients: 20, unknownOutcomeFraction: 0, operations: 100_000 }), {
       seconds: 2,
     }),
   ),
 
-  ...cartesianProduct([5, 10, 50], [0, 0.01, 0.05], [0.5, 0.97]).map(([clients, unknown, part]) =>
-    staleReadCase(
-      registerHistory({ clients, unknown, operations: 100_000, values: 'unique' }),
-      part,
-      STALE_READ_GOALS,
-    ),
-  ),
-  ...[0, 0.05].map((unknown) =>
-    staleReadCase(kvHistory({ keys: 10, clients: 50, unknown, operations: 100_000 }), 0.5, STALE_READ_GOALS),
-  ),
-  ...cartesianProduct([5, 10], [0, 0.01], [0.5]).map(([clients, unknown, part]) =>
-    staleReadCase(
-      registerHistory({ clients, unknown, operations: 10_000, values: 'unique' }),
-      part,
-      STALE_READ_GOALS,
-    ),
-  ),
-
-  ...cartesianProduct([5, 10], [0, 0.05], [1000, 10_000]).map(([clients, unknown, operations]) =>
-    generalSearchCase(registerHistory({ clients, unknown, operations })),
-  ),
-  generalSearchCase(registerHistory({ clients: 5, unknown: 0, operations: 10_000, values: 'unique' })),
-  generalSearchCase(kvHistory({ keys: 100, clients: 10, unknown: 0, operations: 100_000 })),
-  generalSearchCase(kvHistory({ keys: 100, clients: 10, unknown: 0.01, operations: 100_000 })),
-  generalSearchCase(kvHistory({ keys: 10, clients: 10, unknown: 0, operations: 10_000 })),
-  generalSearchCase(
-    staleReadCase(registerHistory({ clients: 5, unknown: 0, operations: 10_000, values: 'unique' }), 0.5, {})
-      .file,
-  ),
-
-  ...(['queue', 'set'] as const).map((model) =>
-    checkCase(collectionHistory(model, { clients: 20, unknown: 0, operations: 100_000 }), { seconds: 2 }),
-  ),
-
   // The second history is ten times as long, but the online check's memory must not grow with it.
-  onlineCase(kvHistory({ keys: 10, clients: 10, unknown: 0.01, operations: 10_000 }), {}),
-  onlineCase(kvHistory({ keys: 10, clients: 10, unknown: 0.01, operations: 100_000 })),
-  onlineCase(kvHistory({ keys: 100, clients: 50, unknown: 0, operations: 100_000 })),
+  onlineCase(kvHistory({ keys: 10, clients: 10, unknownOutcomeFraction: 0.01, operations: 10_000 }), {}),
+  onlineCase(kvHistory({ keys: 10, clients: 10, unknownOutcomeFraction: 0.01, operations: 100_000 })),
+  onlineCase(kvHistory({ keys: 100, clients: 50, unknownOutcomeFraction: 0, operations: 100_000 })),
   // A million events.
-  onlineCase(kvHistory({ keys: 100, clients: 10, unknown: 0, operations: 50_000 }), {}),
-  onlineCase(kvHistory({ keys: 100, clients: 10, unknown: 0, operations: 500_000 })),
-  onlineCase(registerHistory({ clients: 10, unknown: 0, operations: 100_000, values: 'unique' })),
+  onlineCase(kvHistory({ keys: 100, clients: 10, unknownOutcomeFraction: 0, operations: 50_000 }), {}),
+  onlineCase(kvHistory({ keys: 100, clients: 10, unknownOutcomeFraction: 0, operations: 500_000 })),
+  onlineCase(
+    registerHistory({ clients: 10, unknownOutcomeFraction: 0, operations: 100_000, values: 'unique' }),
+  ),
 
   ...cartesianProduct([25, 50], [1000, 10_000, 100_000], [0]).map(([clients, operations]) =>
     decidedShareCase(clients, operations),
   ),
 
-  commandCase(kvHistory({ keys: 1, clients: 10, unknown: 0, operations: 2 }), {}),
-  commandCase(kvHistory({ keys: 10_000, clients: 10, unknown: 0, operations: 100_000 }), {}),
-  commandCase(kvHistory({ keys: 100, clients: 10, unknown: 0, operations: 500_000 }), {}),
-  commandCase(kvHistory({ keys: 100, clients: 10, unknown: 0, operations: MILLION }), { seconds: 4 }),
-  // Time should scale linearly, with one key or with a key for every few operations.
-  commandCase(registerHistory({ clients: 20, unknown: 0, operations: 10 * MILLION, values: 'unique' }), {
-    seconds: 40,
+  commandCase(kvHistory({ keys: 1, clients: 10, unknownOutcomeFraction: 0, operations: 2 }), {}),
+  commandCase(kvHistory({ keys: 10_000, clients: 10, unknownOutcomeFraction: 0, operations: 100_000 }), {}),
+  commandCase(kvHistory({ keys: 100, clients: 10, unknownOutcomeFraction: 0, operations: 500_000 }), {}),
+  commandCase(kvHistory({ keys: 100, clients: 10, unknownOutcomeFraction: 0, operations: MILLION }), {
+    seconds: 4,
   }),
+  // Time should scale linearly, with one key or with a key for every few operations.
+  commandCase(
+    registerHistory({ clients: 20, unknownOutcomeFraction: 0, operations: 10 * MILLION, values: 'unique' }),
+    {
+      seconds: 40,
+    },
+  ),
   ...[100, MILLION].map((keys) =>
-    commandCase(kvHistory({ keys, clients: 20, unknown: 0, operations: 10 * MILLION }), { seconds: 150 }),
+    commandCase(kvHistory({ keys, clients: 20, unknownOutcomeFraction: 0, operations: 10 * MILLION }), {
+      seconds: 150,
+    }),
   ),
   // A soak test. Its history takes 6 GB of disk.
   commandCase(
-    { ...kvHistory({ keys: 5, clients: 10, unknown: 0.001, operations: 30 * MILLION }), stale: 0.99 },
+    {
+      ...kvHistory({ keys: 5, clients: 10, unknownOutcomeFraction: 0.001, operations: 30 * MILLION }),
+      staleReadPosition: 0.99,
+    },
     { megabytes: 1000 },
   ),
 ];

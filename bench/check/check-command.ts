@@ -30,7 +30,7 @@ async function timeCommand(program: string, args: readonly string[], output?: Bu
   const stop = (): void => void child.kill();
   process.once('exit', stop);
   let peakBytes = 0;
-  const look = setInterval(() => {
+  const pollTimer = setInterval(() => {
     const family = processTreeOf(child.pid!);
     peakBytes = Math.max(
       peakBytes,
@@ -40,7 +40,7 @@ async function timeCommand(program: string, args: readonly string[], output?: Bu
   const [code] = (await once(child, 'close')) as [number | null];
   const ms = performance.now() - start;
   const cpuMs = childrenCpuMs() - cpuBefore;
-  clearInterval(look);
+  clearInterval(pollTimer);
   process.off('exit', stop);
   const verdict = VERDICTS[code ?? -1] ?? 'unknown';
   return { event: 'checked', phase: 'cold', verdict, ms, cpuMs, baseBytes: 0, peakBytes };

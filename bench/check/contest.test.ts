@@ -14,16 +14,18 @@ const CHECKED_EVENT = {
 };
 
 /** Returns a command that prints these objects as JSON lines and then runs `code`. */
-function commandPrinting(lines: readonly object[], code = ''): readonly [string, ...string[]] {
-  const said = lines.map((line) => `console.log(${JSON.stringify(JSON.stringify(line))});`).join('');
-  return [process.execPath, '-e', said + code];
+function commandThatPrints(lines: readonly object[], code = ''): readonly [string, ...string[]] {
+  const printStatements = lines
+    .map((line) => `console.log(${JSON.stringify(JSON.stringify(line))});`)
+    .join('');
+  return [process.execPath, '-e', printStatements + code];
 }
 
 describe('a benchmarked program', () => {
   test("a benchmarked program's reported result is accepted", async () => {
-    const performed = await runContestant(commandPrinting([LOADED_EVENT, CHECKED_EVENT]), LIMITS);
+    const performed = await runContestant(commandThatPrints([LOADED_EVENT, CHECKED_EVENT]), LIMITS);
     expect(performed).toMatchObject({
-      loaded: LOADED_EVENT,
+      loadedEvent: LOADED_EVENT,
       rounds: [CHECKED_EVENT],
       end: { kind: 'finished' },
     });
@@ -34,7 +36,7 @@ describe('a benchmarked program', () => {
     { tags: ['deep'] },
     async () => {
       const performed = await runContestant(
-        commandPrinting([LOADED_EVENT, CHECKED_EVENT], 'setInterval(() => {}, 1000)'),
+        commandThatPrints([LOADED_EVENT, CHECKED_EVENT], 'setInterval(() => {}, 1000)'),
         LIMITS,
       );
       expect(performed).toMatchObject({ rounds: [CHECKED_EVENT], end: { kind: 'timeout', seconds: 0.2 } });
@@ -43,7 +45,10 @@ describe('a benchmarked program', () => {
 
   test('a benchmarked program that exceeds the memory limit is stopped', { tags: ['deep'] }, async () => {
     const grow = 'const all = []; setInterval(() => all.push(Buffer.alloc(2e7, 1)), 5)';
-    const performed = await runContestant(commandPrinting([LOADED_EVENT], grow), { seconds: 60, bytes: 3e8 });
+    const performed = await runContestant(commandThatPrints([LOADED_EVENT], grow), {
+      seconds: 60,
+      bytes: 3e8,
+    });
     expect(performed.end).toEqual({ kind: 'memory', bytes: 3e8 });
     expect(performed.peakBytes).toBeGreaterThan(3e8);
   });
@@ -51,7 +56,7 @@ describe('a benchmarked program', () => {
   test('a benchmarked program without a verdict counts as unfinished, with the reason', async () => {
     const unknown = { ...CHECKED_EVENT, verdict: 'unknown' };
     const ends = [unknown, { ...unknown, reason: 'no memory' }].map(async (round) => {
-      return (await runContestant(commandPrinting([LOADED_EVENT, round]), LIMITS)).end;
+      return (await runContestant(commandThatPrints([LOADED_EVENT, round]), LIMITS)).end;
     });
     expect(await Promise.all(ends)).toEqual([
       { kind: 'timeout', seconds: 0.2 },
@@ -61,7 +66,7 @@ describe('a benchmarked program', () => {
 
   test('a benchmarked program that exits with an error counts as failed, with the error line', async () => {
     const { end } = await runContestant(
-      commandPrinting([LOADED_EVENT], 'throw new TypeError("no such thing")'),
+      commandThatPrints([LOADED_EVENT], 'throw new TypeError("no such thing")'),
       LIMITS,
     );
     expect(end).toEqual({ kind: 'failed', message: 'ended with 1: TypeError: no such thing' });

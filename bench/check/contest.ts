@@ -22,7 +22,7 @@ export type ContestOutcome =
   | { readonly kind: 'failed'; readonly message: string };
 
 export interface ContestResult {
-  readonly loaded: LoadedEvent | undefined;
+  readonly loadedEvent: LoadedEvent | undefined;
   readonly rounds: readonly Round[];
   readonly end: ContestOutcome;
   /** Highest sampled resident memory. */
@@ -42,7 +42,7 @@ export async function runContestant(
   const [program, ...args] = command;
   const child = spawn(program, args, { stdio: ['ignore', 'pipe', 'pipe'] });
   const rounds: Round[] = [];
-  let loaded: LoadedEvent | undefined;
+  let loadedEvent: LoadedEvent | undefined;
   let end: ContestOutcome = { kind: 'finished' };
   let peakBytes = 0;
   let errors = '';
@@ -51,7 +51,7 @@ export async function runContestant(
     child.kill('SIGKILL');
   };
   let deadline = performance.now() + LOAD_SECONDS * 1000;
-  const look = setInterval(() => {
+  const pollTimer = setInterval(() => {
     if (performance.now() > deadline) stop({ kind: 'timeout', seconds: limits.seconds });
     const bytes = (child.pid !== undefined && readResidentMemory(child.pid, 'VmRSS')) || 0;
     peakBytes = Math.max(peakBytes, bytes);
@@ -68,20 +68,20 @@ export async function runContestant(
   });
   for await (const text of createInterface({ input: child.stdout })) {
     deadline = performance.now() + (limits.seconds + GRACE_SECONDS) * 1000;
-    const said = eventSchema.parse(JSON.parse(text));
-    if (said.event === 'loaded') loaded = said;
-    else if (said.event === 'checked') rounds.push(said);
-    else end = { kind: 'unavailable', needs: said.needs };
+    const event = eventSchema.parse(JSON.parse(text));
+    if (event.event === 'loaded') loadedEvent = event;
+    else if (event.event === 'checked') rounds.push(event);
+    else end = { kind: 'unavailable', needs: event.needs };
   }
   const problem = await ended;
-  clearInterval(look);
+  clearInterval(pollTimer);
   process.off('exit', orphan);
   if (problem !== undefined && end.kind === 'finished') end = { kind: 'failed', message: problem };
   const last = rounds.at(-1);
   if (last?.verdict === 'unknown' && end.kind === 'finished') {
     end = endOfUnknownVerdict(last, limits);
   }
-  return { loaded, rounds, end, peakBytes };
+  return { loadedEvent, rounds, end, peakBytes };
 }
 
 /** An unknown verdict without a reason is a timeout. */

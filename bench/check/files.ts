@@ -10,23 +10,26 @@ export class HistoryFiles {
   readonly #folder: string;
   readonly #keepsFiles: boolean;
 
-  constructor(folder: string, keep: boolean) {
+  constructor(folder: string, keepsFiles: boolean) {
     this.#folder = folder;
-    this.#keepsFiles = keep;
+    this.#keepsFiles = keepsFiles;
   }
 
   /** Calls `use` with the path of the history. */
   async withHistoryFile<T>(file: HistorySpec, use: (path: string) => Promise<T>): Promise<T> {
     const path = join(this.#folder, `${slugOf(file)}.jsonl`);
-    let spoilt = false;
+    let hasStaleRead = false;
     const history = simulate(file.traffic);
     // Each operation has two ops: its invocation and its completion.
-    const from = Math.floor((file.stale ?? 0) * file.traffic.operations * 2);
+    const from = Math.floor((file.staleReadPosition ?? 0) * file.traffic.operations * 2);
     writeHistory(
       path,
-      file.stale === undefined ? history : withStaleRead(history, from, () => (spoilt = true)),
+      file.staleReadPosition === undefined
+        ? history
+        : withStaleRead(history, from, () => (hasStaleRead = true)),
     );
-    if (file.stale !== undefined && !spoilt) throw new Error(`no read of ${path} could be spoilt`);
+    if (file.staleReadPosition !== undefined && !hasStaleRead)
+      throw new Error(`no read of ${path} could be spoilt`);
     try {
       return await use(path);
     } finally {
@@ -35,9 +38,18 @@ export class HistoryFiles {
   }
 }
 
-function slugOf({ model, traffic, stale }: HistorySpec): string {
-  const { operations, clients, keys, values, unknown, weights, seed } = traffic;
+function slugOf({ model, traffic, staleReadPosition }: HistorySpec): string {
+  const { operations, clients, keys, values, unknownOutcomeFraction, weights, seed } = traffic;
   const mix = Object.entries(weights).map(([f, weight]) => `${f}${weight}`);
-  const parts = [model, `${operations}ops`, `${clients}c`, `${keys}k`, values, `${unknown}u`, ...mix, seed];
-  return [...parts, ...(stale === undefined ? [] : [`stale${stale}`])].join('-');
+  const parts = [
+    model,
+    `${operations}ops`,
+    `${clients}c`,
+    `${keys}k`,
+    values,
+    `${unknownOutcomeFraction}u`,
+    ...mix,
+    seed,
+  ];
+  return [...parts, ...(staleReadPosition === undefined ? [] : [`stale${staleReadPosition}`])].join('-');
 }

@@ -6,7 +6,7 @@ import {
   type CommandCase,
   type HistorySpec,
   type Goals,
-  type ShareCase,
+  type DecidedShareCase,
 } from './cases.ts';
 import { runCheckCommand, runPeer } from './check-command.ts';
 import { runContestant, type ContestOutcome, type Limits, type ContestResult } from './contest.ts';
@@ -61,7 +61,7 @@ export interface MeasureOptions {
   readonly files: HistoryFiles;
   readonly limits: Limits;
   /** Number of times to repeat each measurement. */
-  readonly times: number;
+  readonly repetitions: number;
   /** A shell command that checks a history. */
   readonly peer?: string | undefined;
 }
@@ -79,46 +79,59 @@ const MODEL_EXPORT_NAMES: Readonly<Record<HistorySpec['model'], readonly string[
 };
 const OUR_CHECKER_PATH = fileURLToPath(new URL('./ours.js', import.meta.url));
 
-export async function measure(one: Case, means: MeasureOptions): Promise<CaseMeasurement> {
+export async function measure(one: Case, options: MeasureOptions): Promise<CaseMeasurement> {
   switch (one.kind) {
     case 'check':
-      return means.files.withHistoryFile(one.file, (path) => measureCheck(one, path, means));
+      return options.files.withHistoryFile(one.file, (path) => measureCheck(one, path, options));
     case 'share':
-      return measureShare(one, means);
+      return measureDecidedShare(one, options);
     case 'command':
-      return means.files.withHistoryFile(one.file, (path) => measureCommand(one, path, means));
+      return options.files.withHistoryFile(one.file, (path) => measureCommand(one, path, options));
   }
 }
 
-async function measureCheck(one: CheckCase, path: string, means: MeasureOptions): Promise<CaseMeasurement> {
+async function measureCheck(one: CheckCase, path: string, options: MeasureOptions): Promise<CaseMeasurement> {
   const { name, goals, algorithm, file } = one;
-  const ours = await measureContestant(
-    (rounds) => ourCommandFor(one, path, rounds, means.limits.seconds),
-    means,
+  const ourMeasurements = await measureContestant(
+    (rounds) => ourCommandFor(one, path, rounds, options.limits.seconds),
+    options,
   );
-  return { name, goals, algorithm, ours, ...findWrongVerdict(file, [ours]) };
+  return { name, goals, algorithm, ours: ourMeasurements, ...findWrongVerdict(file, [ourMeasurements]) };
 }
 
 function ourCommandFor(
-  { file, algorithm, online, plain }: Pick<CheckCase, 'file' | 'algorithm' | 'online' | 'plain'>,
+  {
+    file,
+    algorithm,
+    online,
+    usesOperationArray,
+  }: Pick<CheckCase, 'file' | 'algorithm' | 'online' | 'usesOperationArray'>,
   path: string,
   rounds: number,
   seconds: number,
 ): Command {
-  const { model, stale } = file;
-  const explain = stale !== undefined && rounds > 0;
-  const options = { models: MODEL_EXPORT_NAMES[model], online, plain, rounds, seconds, explain, algorithm };
+  const { model, staleReadPosition } = file;
+  const explain = staleReadPosition !== undefined && rounds > 0;
+  const options = {
+    models: MODEL_EXPORT_NAMES[model],
+    online,
+    plain: usesOperationArray,
+    rounds,
+    seconds,
+    explain,
+    algorithm,
+  };
   return [process.execPath, '--expose-gc', OUR_CHECKER_PATH, path, JSON.stringify(options)];
 }
 
 /** Starts a fresh process for each cold measurement. The first process also takes the warm measurements. */
 async function measureContestant(
   command: (rounds: number) => Command,
-  { limits, times }: MeasureOptions,
+  { limits, repetitions }: MeasureOptions,
 ): Promise<MedianMeasurements> {
   const performances: ContestResult[] = [];
-  for (let i = 1; i <= times; i++) {
-    const performed = await runContestant(command(i === 1 ? times : 0), limits);
+  for (let i = 1; i <= repetitions; i++) {
+    const performed = await runContestant(command(i === 1 ? repetitions : 0), limits);
     performances.push(performed);
     const slowest = Math.max(...performed.rounds.map(({ ms, cpuMs }) => Math.min(ms, cpuMs)));
     if (performed.end.kind !== 'finished' || slowest > MAX_REPEATED_CHECK_MS) break;
@@ -137,8 +150,8 @@ async function measureContestant(
     cold: figure('cold'),
     explained: figure('explained'),
     counterexample: explained?.counterexample,
-    loadMs: first?.loaded?.ms,
-    operations: first?.loaded?.operations,
+    loadMs: first?.loadedEvent?.ms,
+    operations: first?.loadedEvent?.operations,
     peakBytes: Math.max(...performances.map(({ peakBytes }) => peakBytes)),
     heldBytes: all[0]?.heldBytes,
   };
@@ -166,19 +179,22 @@ export function median(values: readonly number[]): number {
   return [...values].sort((a, b) => a - b)[values.length >> 1]!;
 }
 
-async function measureShare(
-  { name, goals, files, seconds }: ShareCase,
-  means: MeasureOptions,
+async function measureDecidedShare(
+  { name, goals, files, seconds }: DecidedShareCase,
+  options: MeasureOptions,
 ): Promise<CaseMeasurement> {
-  const limits = { ...means.limits, seconds };
+  const limits = { ...options.limits, seconds };
   let count = 0;
-  let ours: MedianMeasurements = { end: { kind: 'finished' } };
+  let ourMeasurements: MedianMeasurements = { end: { kind: 'finished' } };
   for (const file of files) {
-    const once = { ...means, limits, times: 1 };
+    const singleRunOptions = { ...options, limits, repetitions: 1 };
     const command = (path: string): Command => ourCommandFor({ file }, path, 0, seconds);
-    ours = await means.files.withHistoryFile(file, (path) => measureContestant(() => command(path), once));
-    if (ours.verdict !== undefined) count++;
-    if (ours.verdict === 'invalid') return { name, goals, ours, ...findWrongVerdict(file, [ours]) };
+    ourMeasurements = await options.files.withHistoryFile(file, (path) =>
+      measureContestant(() => command(path), singleRunOptions),
+    );
+    if (ourMeasurements.verdict !== undefined) count++;
+    if (ourMeasurements.verdict === 'invalid')
+      return { name, goals, ours: ourMeasurements, ...findWrongVerdict(file, [ourMeasurements]) };
   }
   return { name, goals, ours: { end: { kind: 'finished' } }, decided: { count, of: files.length } };
 }
@@ -186,19 +202,27 @@ async function measureShare(
 async function measureCommand(
   one: CommandCase,
   path: string,
-  means: MeasureOptions,
+  options: MeasureOptions,
 ): Promise<CaseMeasurement> {
   const { name, goals, file } = one;
   const [runs, peerRuns]: [Round[], Round[]] = [[], []];
-  for (let i = 0; i < means.times; i++) {
+  for (let i = 0; i < options.repetitions; i++) {
     runs.push(await runCheckCommand(path, '--workload', file.model));
-    if (means.peer !== undefined) peerRuns.push(await runPeer(means.peer, path));
+    if (options.peer !== undefined) peerRuns.push(await runPeer(options.peer, path));
   }
-  const ours = medianCommandMeasurements(runs);
-  if (means.peer === undefined) return { name, goals, ours, ...findWrongVerdict(file, [ours]) };
+  const ourMeasurements = medianCommandMeasurements(runs);
+  if (options.peer === undefined)
+    return { name, goals, ours: ourMeasurements, ...findWrongVerdict(file, [ourMeasurements]) };
   const peer = medianCommandMeasurements(peerRuns);
-  const times = ours.cold && peer.cold && peer.cold.ms / ours.cold.ms;
-  return { name, goals, ours, peer, ...(times && { times }), ...findWrongVerdict(file, [ours, peer]) };
+  const times = ourMeasurements.cold && peer.cold && peer.cold.ms / ourMeasurements.cold.ms;
+  return {
+    name,
+    goals,
+    ours: ourMeasurements,
+    peer,
+    ...(times && { times }),
+    ...findWrongVerdict(file, [ourMeasurements, peer]),
+  };
 }
 
 function medianCommandMeasurements(runs: readonly Round[]): MedianMeasurements {
@@ -212,12 +236,12 @@ function medianCommandMeasurements(runs: readonly Round[]): MedianMeasurements {
 
 /** Verifies the verdicts. The simulated store is correct, so a history is invalid exactly if it has a stale read. */
 function findWrongVerdict(
-  { stale }: HistorySpec,
-  all: readonly MedianMeasurements[],
+  { staleReadPosition }: HistorySpec,
+  medianMeasurements: readonly MedianMeasurements[],
 ): Pick<CaseMeasurement, 'wrong'> {
-  const right = stale === undefined ? 'valid' : 'invalid';
-  const other = all.find(({ verdict }) => verdict !== undefined && verdict !== right);
-  const failed = all.find(({ end }) => end.kind === 'failed')?.end;
+  const right = staleReadPosition === undefined ? 'valid' : 'invalid';
+  const other = medianMeasurements.find(({ verdict }) => verdict !== undefined && verdict !== right);
+  const failed = medianMeasurements.find(({ end }) => end.kind === 'failed')?.end;
   if (other) return { wrong: `the history is ${right}, but a checker says ${other.verdict}` };
   return failed?.kind === 'failed' ? { wrong: failed.message } : {};
 }

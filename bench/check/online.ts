@@ -16,14 +16,16 @@ interface OnlineChecker {
   verdict(): { readonly verdict: Verdict };
 }
 
-type MakeOnline = (model: Model) => OnlineChecker;
+type OnlineCheckerFactory = (model: Model) => OnlineChecker;
 
-export function findOnlineChecker(exported: Readonly<Record<string, unknown>>): MakeOnline | undefined {
+export function findOnlineChecker(
+  exported: Readonly<Record<string, unknown>>,
+): OnlineCheckerFactory | undefined {
   const make = exported['online'];
-  return isMaker(make) ? make : undefined;
+  return isCheckerFactory(make) ? make : undefined;
 }
 
-function isMaker(value: unknown): value is MakeOnline {
+function isCheckerFactory(value: unknown): value is OnlineCheckerFactory {
   return typeof value === 'function';
 }
 
@@ -38,8 +40,12 @@ export function toOnlineEvents(history: readonly Op[]): OnlineEvent[] {
     if (op.type === 'invoke') {
       open.set(op.process, op.index);
       const { f, key, value } = op;
-      const known = byId.get(op.index)?.input;
-      const input = known ?? { f, ...(key !== undefined && { key }), ...(value !== undefined && { value }) };
+      const knownInput = byId.get(op.index)?.input;
+      const input = knownInput ?? {
+        f,
+        ...(key !== undefined && { key }),
+        ...(value !== undefined && { value }),
+      };
       return { kind: 'call', id: op.index, process: op.process, input };
     }
     const id = open.get(op.process)!;
@@ -51,7 +57,7 @@ export function toOnlineEvents(history: readonly Op[]): OnlineEvent[] {
 
 /** Pushes all events, then requests the verdict. Also returns the checker, so that its memory can be measured. */
 export function pushAll(
-  make: MakeOnline,
+  make: OnlineCheckerFactory,
   model: Model,
   events: readonly OnlineEvent[],
 ): { readonly checker: OnlineChecker; readonly verdict: Verdict } {

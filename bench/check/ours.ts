@@ -56,18 +56,18 @@ function main(): void {
   const start = performance.now();
   const loaded = options.online ? loadOnlineCheck(model, file!) : loadOfflineCheck(model, file!);
   if (loaded === undefined) return printEvent({ event: 'unavailable', needs: 'online in porcupine-ts' });
-  const { subject, operations } = loaded;
+  const { timedFunction, operations } = loaded;
   printEvent({ event: 'loaded', operations, ms: performance.now() - start });
-  const cold = measureRound('cold', subject);
+  const cold = measureRound('cold', timedFunction);
   if (cold.verdict === 'unknown') return;
   if (options.rounds > 0 && Math.min(cold.ms, cold.cpuMs) < MAX_REPEATED_CHECK_MS) {
     const begin = performance.now();
     for (let i = 0; i < WARM_UP_LIMITS.rounds && performance.now() - begin < WARM_UP_LIMITS.ms; i++) {
-      measureRound('warm-up', subject);
+      measureRound('warm-up', timedFunction);
     }
-    for (let i = 0; i < options.rounds; i++) measureRound('warm', subject);
+    for (let i = 0; i < options.rounds; i++) measureRound('warm', timedFunction);
   }
-  if (options.explain) measureRound('explained', subject);
+  if (options.explain) measureRound('explained', timedFunction);
 }
 
 /** The function to time. */
@@ -75,11 +75,11 @@ type TimedFunction = (phase: Round['phase']) => Outcome;
 
 type Outcome = Pick<Round, 'verdict' | 'algorithms' | 'counterexample' | 'reason'> & {
   /** The object retained after the verdict, for measuring its memory. */
-  readonly held?: unknown;
+  readonly retainedObject?: unknown;
 };
 
 interface LoadedCase {
-  readonly subject: TimedFunction;
+  readonly timedFunction: TimedFunction;
   readonly operations: number;
 }
 
@@ -92,12 +92,12 @@ function loadOfflineCheck(model: Model, file: string): LoadedCase {
   if (!options.plain) {
     const check = (phase: Round['phase']): CheckedHistory =>
       checkRecording(recording, checkOptionsFor(phase));
-    return { subject: (phase) => outcomeOf(check(phase)), operations: length };
+    return { timedFunction: (phase) => outcomeOf(check(phase)), operations: length };
   }
   const operations = Array.from({ length }, (_, i) => recorded.at(i));
   operations.sort((a, b) => a.call - b.call);
   return {
-    subject: (phase) => outcomeOf(checkOperations(model, operations, checkOptionsFor(phase))),
+    timedFunction: (phase) => outcomeOf(checkOperations(model, operations, checkOptionsFor(phase))),
     operations: length,
   };
 }
@@ -107,9 +107,9 @@ function loadOnlineCheck(model: Model, file: string): LoadedCase | undefined {
   if (!make) return undefined;
   const events = toOnlineEvents([...readHistory(file)]);
   return {
-    subject: () => {
+    timedFunction: () => {
       const { checker, verdict } = pushAll(make, model, events);
-      return { verdict, held: checker };
+      return { verdict, retainedObject: checker };
     },
     operations: events.filter(({ kind }) => kind === 'call').length,
   };
@@ -124,12 +124,12 @@ function measureRound(phase: Round['phase'], subject: TimedFunction): Round {
   const baseBytes = rss - (heapTotal - heapUsed);
   const before = process.cpuUsage();
   const start = performance.now();
-  const { held, ...outcome } = subject(phase);
+  const { retainedObject, ...outcome } = subject(phase);
   const ms = performance.now() - start;
   const { user, system } = process.cpuUsage(before);
   const peakBytes = readResidentMemory('self', 'VmHWM') ?? process.resourceUsage().maxRSS * 1024;
   let heldBytes: number | undefined;
-  if (held !== undefined && phase === 'cold') {
+  if (retainedObject !== undefined && phase === 'cold') {
     collectGarbage();
     heldBytes = process.memoryUsage().heapUsed - heapUsed;
   }
@@ -139,11 +139,11 @@ function measureRound(phase: Round['phase'], subject: TimedFunction): Round {
   return round;
 }
 
-function outcomeOf(checked: CheckedHistory): Outcome {
-  const decisive = checked.partitions.find(({ verdict }) => verdict === checked.verdict);
+function outcomeOf(checkedHistory: CheckedHistory): Outcome {
+  const decisive = checkedHistory.partitions.find(({ verdict }) => verdict === checkedHistory.verdict);
   return {
-    verdict: checked.verdict,
-    algorithms: algorithmsOf(checked),
+    verdict: checkedHistory.verdict,
+    algorithms: algorithmsOf(checkedHistory),
     counterexample: decisive?.counterexample?.operations.length,
     reason: decisive?.reason?.message.split('\n')[0],
   };

@@ -16,7 +16,7 @@ import { withStaleRead } from './stale-read.ts';
 
 const REGISTER_WEIGHTS = { read: 2, write: 1, cas: 1 };
 const KV_WEIGHTS = { get: 5, put: 2, append: 2, cas: 1 };
-const BASE_SETTINGS = { clients: 4, keys: 1, values: 'unique', unknown: 0.1 } as const;
+const BASE_SETTINGS = { clients: 4, keys: 1, values: 'unique', unknownOutcomeFraction: 0.1 } as const;
 
 const TRAFFIC: Readonly<Record<string, Omit<TrafficSettings, 'seed' | 'operations'>>> = {
   'a register of unique values': { ...BASE_SETTINGS, weights: REGISTER_WEIGHTS },
@@ -56,7 +56,7 @@ function isLinearizable(model: Model, left: readonly Operation[], state = model.
 const formatHistory = (history: readonly Op[]): string => history.map((op) => JSON.stringify(op)).join('\n');
 const seeds = (count: number): readonly number[] => Array.from({ length: count }, (_, seed) => seed);
 
-describe.each(Object.entries(TRAFFIC))('%s', (_, traffic) => {
+describe.each(Object.entries(TRAFFIC))('generated histories of %s', (_, traffic) => {
   test('in a generated history, the order in which operations took effect is a linearization', () => {
     for (const seed of seeds(20)) {
       const applied: number[] = [];
@@ -71,7 +71,7 @@ describe.each(Object.entries(TRAFFIC))('%s', (_, traffic) => {
 
   test('short generated histories are linearizable according to brute force', () => {
     for (const seed of seeds(200)) {
-      const history = [...simulate({ ...traffic, seed, operations: 10, unknown: 0.2 })];
+      const history = [...simulate({ ...traffic, seed, operations: 10, unknownOutcomeFraction: 0.2 })];
       for (const operations of partitionsOf(history).values()) {
         expect(isLinearizable(modelOf(traffic), operations), `seed ${seed}\n${formatHistory(history)}`).toBe(
           true,
@@ -93,7 +93,7 @@ describe.each(Object.entries(TRAFFIC))('%s', (_, traffic) => {
     expect(new Set(invocations.map(({ key }) => key)).size).toBe(traffic.keys);
     expect(new Set(invocations.map(({ f }) => f))).toEqual(new Set(Object.keys(traffic.weights)));
     const unknown = history.filter(({ type }) => type === 'info').length / 20_000;
-    expect(Math.abs(unknown - traffic.unknown)).toBeLessThan(0.01);
+    expect(Math.abs(unknown - traffic.unknownOutcomeFraction)).toBeLessThan(0.01);
     expect(history.map(({ index }) => index)).toEqual(history.map((_, i) => i));
   });
 });
@@ -104,15 +104,21 @@ describe.each(Object.entries(TRAFFIC).filter(([, { values }]) => values === 'uni
     test('a history with an injected stale read is not linearizable according to brute force', () => {
       let spoiltOnes = 0;
       for (const seed of seeds(300)) {
-        let spoilt: number | undefined;
-        const valid = simulate({ ...traffic, seed, operations: 12 * traffic.keys, clients: 3, unknown: 0.2 });
-        const history = [...withStaleRead(valid, 6, (index) => (spoilt = index))];
-        if (spoilt === undefined) continue;
+        let staleReadIndex: number | undefined;
+        const valid = simulate({
+          ...traffic,
+          seed,
+          operations: 12 * traffic.keys,
+          clients: 3,
+          unknownOutcomeFraction: 0.2,
+        });
+        const history = [...withStaleRead(valid, 6, (index) => (staleReadIndex = index))];
+        if (staleReadIndex === undefined) continue;
         spoiltOnes++;
         const partitions = partitionsOf(history);
-        const key = history[spoilt]!.key ?? '';
+        const key = history[staleReadIndex]!.key ?? '';
         for (const [label, operations] of partitions) {
-          const message = `seed ${seed}, ${spoilt}\n${formatHistory(history)}`;
+          const message = `seed ${seed}, ${staleReadIndex}\n${formatHistory(history)}`;
           expect(isLinearizable(modelOf(traffic), operations), message).toBe(label !== key);
         }
       }
@@ -122,10 +128,12 @@ describe.each(Object.entries(TRAFFIC).filter(([, { values }]) => values === 'uni
     test('injecting a stale read into a long history changes only that read', () => {
       for (const seed of seeds(5)) {
         const valid = [...simulate({ ...traffic, seed, operations: 2000 })];
-        let spoilt: number | undefined;
-        const history = [...withStaleRead(valid, 2000, (index) => (spoilt = index))];
-        expect(spoilt).toBeGreaterThan(2000);
-        expect(history.filter((op, i) => op !== valid[i]).map(({ index }) => index)).toEqual([spoilt]);
+        let staleReadIndex: number | undefined;
+        const history = [...withStaleRead(valid, 2000, (index) => (staleReadIndex = index))];
+        expect(staleReadIndex).toBeGreaterThan(2000);
+        expect(history.filter((op, i) => op !== valid[i]).map(({ index }) => index)).toEqual([
+          staleReadIndex,
+        ]);
         const operations = [...partitionsOf(history).values()].flat();
         expect(checkOperations(modelOf(traffic), operations).verdict).toBe('invalid');
       }
@@ -140,7 +148,7 @@ test.each([
 ])('reads of %s in a generated history return the elements in order', (_, weights) => {
   for (const seed of seeds(20)) {
     const applied: number[] = [];
-    const traffic = { ...BASE_SETTINGS, weights, seed, operations: 200, unknown: 0 };
+    const traffic = { ...BASE_SETTINGS, weights, seed, operations: 200, unknownOutcomeFraction: 0 };
     const history = [...simulate(traffic, (index) => applied.push(index))];
     const operations = new Map(
       [...partitionsOf(history).values()].flat().map((operation) => [operation.id, operation]),

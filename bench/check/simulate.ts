@@ -23,7 +23,7 @@ export interface TrafficSettings {
   /** Number of distinct values written, or `unique` to write each value only once. */
   readonly values: number | 'unique';
   /** Fraction of operations whose outcome the client never learns. */
-  readonly unknown: number;
+  readonly unknownOutcomeFraction: number;
 }
 
 /** Nanoseconds in a unit of virtual time. */
@@ -51,14 +51,14 @@ interface PendingOperation {
 
 type SimulationStep =
   | { readonly kind: 'invoke'; readonly client: Client }
-  | { readonly kind: 'apply' | 'complete' | 'give-up'; readonly open: PendingOperation };
+  | { readonly kind: 'apply' | 'complete' | 'give-up'; readonly operation: PendingOperation };
 
 /** `applied` is called with the index of each invocation when it takes effect. */
 export function* simulate(
   traffic: TrafficSettings,
   applied: (index: number) => void = () => {},
 ): Generator<Op> {
-  const { operations, clients, keys, unknown } = traffic;
+  const { operations, clients, keys, unknownOutcomeFraction } = traffic;
   const draw = new RandomChoices(traffic);
   const agenda = new EventQueue<SimulationStep>();
   const objects = Array.from({ length: keys }, () => createSimulatedObject(Object.keys(traffic.weights)));
@@ -72,7 +72,7 @@ export function* simulate(
   }
   let index = 0;
   let invoked = 0;
-  for (let planned = agenda.next(); planned; planned = agenda.next()) {
+  for (let planned = agenda.takeEarliest(); planned; planned = agenda.takeEarliest()) {
     const { at, item: step } = planned;
     const time = Math.round(at * NS_PER_TIME_UNIT);
     if (step.kind === 'invoke') {
@@ -80,31 +80,34 @@ export function* simulate(
       const { client } = step;
       const key = draw.int(keys);
       const { f, value } = draw.invocation(client.lastValueByKey.get(key) ?? null);
-      const open: PendingOperation = { client, index, f, key, value, answer: undefined };
+      const openOperation: PendingOperation = { client, index, f, key, value, answer: undefined };
       const { process } = client;
       yield createOp(index++, time, process, 'invoke', f, names[key], value, undefined, undefined);
       const latency = draw.latency();
-      if (draw.fraction() >= unknown) {
-        agenda.add(at + draw.fraction() * latency, { kind: 'apply', open });
-        agenda.add(at + latency, { kind: 'complete', open });
+      if (draw.fraction() >= unknownOutcomeFraction) {
+        agenda.add(at + draw.fraction() * latency, { kind: 'apply', operation: openOperation });
+        agenda.add(at + latency, { kind: 'complete', operation: openOperation });
       } else {
-        agenda.add(at + CLIENT_TIMEOUT, { kind: 'give-up', open });
+        agenda.add(at + CLIENT_TIMEOUT, { kind: 'give-up', operation: openOperation });
         if (draw.fraction() < 0.5) continue;
-        const late = draw.fraction() < LATE_OPERATIONS.share ? LATE_OPERATIONS.factor : 1;
-        agenda.add(at + draw.fraction() * latency * 3 * late, { kind: 'apply', open });
+        const delayFactor = draw.fraction() < LATE_OPERATIONS.share ? LATE_OPERATIONS.factor : 1;
+        agenda.add(at + draw.fraction() * latency * 3 * delayFactor, {
+          kind: 'apply',
+          operation: openOperation,
+        });
       }
       continue;
     }
-    const { open } = step;
-    const { client, f, key, value } = open;
+    const { operation } = step;
+    const { client, f, key, value } = operation;
     const { process } = client;
     switch (step.kind) {
       case 'apply':
-        open.answer = objects[key]!.apply(f, value);
-        applied(open.index);
+        operation.answer = objects[key]!.apply(f, value);
+        applied(operation.index);
         continue;
       case 'complete': {
-        const answer = open.answer!;
+        const answer = operation.answer!;
         yield createOp(
           index++,
           time,
@@ -162,8 +165,8 @@ class RandomChoices {
   }
 
   latency(): number {
-    const usual = 1 + 9 * this.fraction();
-    return this.fraction() < SLOW_OPERATIONS.share ? usual * SLOW_OPERATIONS.factor : usual;
+    const baseLatency = 1 + 9 * this.fraction();
+    return this.fraction() < SLOW_OPERATIONS.share ? baseLatency * SLOW_OPERATIONS.factor : baseLatency;
   }
 
   /**

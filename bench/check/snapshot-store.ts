@@ -24,14 +24,14 @@ export function snapshotHistory({
   steps,
 }: WorkloadSize): readonly HistoryEntry[] {
   let random = 1;
-  const below = (limit: number): number => (random = (random * 48_271) % 2_147_483_647) % limit;
+  const randomBelow = (limit: number): number => (random = (random * 48_271) % 2_147_483_647) % limit;
   const values = new Array<Json>(keys).fill(null);
   const committedAt = new Array<number>(keys).fill(-1);
   const running = new Map<number, RunningTransaction>();
   const entries: HistoryEntry[] = [];
-  let [begun, written] = [0, 0];
-  while (begun < transactions || running.size > 0) {
-    const process = below(clients);
+  let [startedCount, written] = [0, 0];
+  while (startedCount < transactions || running.size > 0) {
+    const process = randomBelow(clients);
     const open = running.get(process);
     if (open !== undefined) {
       running.delete(process);
@@ -45,18 +45,20 @@ export function snapshotHistory({
         f: 'txn',
         value: isAborted ? open.requestedSteps : open.completedSteps,
       });
-    } else if (begun < transactions) {
-      begun++;
-      const asked = Array.from({ length: steps }, () =>
-        below(2) === 0 ? (['r', below(keys), null] as const) : (['w', below(keys), ++written] as const),
+    } else if (startedCount < transactions) {
+      startedCount++;
+      const requestedSteps = Array.from({ length: steps }, () =>
+        randomBelow(2) === 0
+          ? (['r', randomBelow(keys), null] as const)
+          : (['w', randomBelow(keys), ++written] as const),
       );
-      const own = new Map<number, Json>();
-      const answered = asked.map(([f, key, value]) => {
-        if (f === 'w') own.set(key, value);
-        return [f, key, own.get(key) ?? values[key]!];
+      const ownWrites = new Map<number, Json>();
+      const answered = requestedSteps.map(([f, key, value]) => {
+        if (f === 'w') ownWrites.set(key, value);
+        return [f, key, ownWrites.get(key) ?? values[key]!];
       });
-      running.set(process, { requestedSteps: asked, completedSteps: answered, began: entries.length });
-      entries.push({ process, type: 'invoke', f: 'txn', value: asked });
+      running.set(process, { requestedSteps, completedSteps: answered, began: entries.length });
+      entries.push({ process, type: 'invoke', f: 'txn', value: requestedSteps });
     }
   }
   return entries;

@@ -17,25 +17,25 @@ import type { Json, Op } from '../../history/op.ts';
 
 interface ObservedKeyValues {
   /** The value read or written by the last completed operation on this key. */
-  seen?: Json;
+  lastValue?: Json;
   /** A value that a completed write has definitely overwritten. */
-  replaced?: Json;
+  overwrittenValue?: Json;
 }
 
 interface PendingRead {
   readonly invocation: Op;
-  /** Snapshot of the key's `seen` and `replaced` at the time of the invocation. */
-  readonly known: ObservedKeyValues;
+  /** Snapshot of the key's `lastValue` and `overwrittenValue` at the time of the invocation. */
+  readonly valuesAtInvocation: ObservedKeyValues;
 }
 
 /**
  * Yields the history with one read, invoked at index `from` or later, changed to return an overwritten value. Calls
- * `spoilt` with the index of that read's completion, or not at all if no read qualifies.
+ * `onStaleRead` with the index of that read's completion, or not at all if no read qualifies.
  */
 export function* withStaleRead(
   history: Iterable<Op>,
   from: number,
-  spoilt: (index: number) => void = () => {},
+  onStaleRead: (index: number) => void = () => {},
 ): Generator<Op> {
   const keys = new Map<string, ObservedKeyValues>();
   const open = new Map<Op['process'], PendingRead>();
@@ -46,29 +46,30 @@ export function* withStaleRead(
       continue;
     }
     const key = op.key ?? '';
-    let known = keys.get(key);
-    if (!known) keys.set(key, (known = {}));
+    let keyValues = keys.get(key);
+    if (!keyValues) keys.set(key, (keyValues = {}));
     if (op.type === 'invoke') {
-      open.set(op.process, { invocation: op, known: { ...known } });
+      open.set(op.process, { invocation: op, valuesAtInvocation: { ...keyValues } });
       yield op;
       continue;
     }
-    const { invocation, known: before } = open.get(op.process)!;
+    const { invocation, valuesAtInvocation: before } = open.get(op.process)!;
     open.delete(op.process);
     const isRead = op.f === 'read' || op.f === 'get';
-    if (isRead && op.type === 'ok' && invocation.index >= from && before.replaced !== undefined) {
+    if (isRead && op.type === 'ok' && invocation.index >= from && before.overwrittenValue !== undefined) {
       isSpoilt = true;
-      spoilt(op.index);
-      yield { ...op, value: before.replaced };
+      onStaleRead(op.index);
+      yield { ...op, value: before.overwrittenValue };
       continue;
     }
     yield op;
     if (op.type !== 'ok') continue;
-    if (isRead) known.seen = op.value ?? null;
+    if (isRead) keyValues.lastValue = op.value ?? null;
     const written = isRead ? undefined : valueWrittenBy(invocation);
     if (written === undefined) continue;
-    known.seen = written;
-    if (before.seen !== undefined && before.seen !== null) known.replaced = before.seen;
+    keyValues.lastValue = written;
+    if (before.lastValue !== undefined && before.lastValue !== null)
+      keyValues.overwrittenValue = before.lastValue;
   }
 }
 

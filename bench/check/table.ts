@@ -19,8 +19,8 @@ export const HEADER_ROW = alignColumns(
   'peer/ours',
 );
 
-export function formatRow(measured: CaseMeasurement): string {
-  const { name, ours, peer, times, decided, wrong } = measured;
+export function formatRow(caseMeasurement: CaseMeasurement): string {
+  const { name, ours, peer, times, decided, wrong } = caseMeasurement;
   const line = alignColumns(
     name,
     decided
@@ -33,18 +33,18 @@ export function formatRow(measured: CaseMeasurement): string {
     peer ? formatMemory(peer) : '',
     times ? ratioText(times) : '',
   );
-  const missed = goalDistances(measured).filter(({ distance }) => distance > 1);
+  const missed = goalDistances(caseMeasurement).filter(({ distance }) => distance > 1);
   const notes = missed.map(({ description, distance }) => `${description} ${distanceText(distance)}`);
   return [line, ...(wrong === undefined ? [] : [`WRONG: ${wrong}`]), notes.join(', ')].join(' ').trimEnd();
 }
 
 /** Lists the cases that miss a goal, worst first. */
-export function missedGoalLines(all: readonly CaseMeasurement[]): readonly string[] {
-  const missed = all
+export function missedGoalLines(caseMeasurements: readonly CaseMeasurement[]): readonly string[] {
+  const missed = caseMeasurements
     .flatMap((measured) => goalDistances(measured).map((distance) => ({ name: measured.name, ...distance })))
     .filter(({ distance }) => distance > 1)
     .sort((a, b) => b.distance - a.distance);
-  const withGoals = all.filter(
+  const withGoals = caseMeasurements.filter(
     ({ goals, ours }) => Object.keys(goals).length > 0 && ours.end.kind !== 'unavailable',
   ).length;
   const names = new Set(missed.map(({ name }) => name));
@@ -80,8 +80,8 @@ function goalDistances({ goals, ours, decided }: CaseMeasurement): readonly Goal
     ['counterexample', ours.counterexample, goals.counterexample],
   ];
   return [
-    ...all.flatMap(([what, value = Infinity, goal]) =>
-      goal === undefined ? [] : [{ description: what, distance: value / goal }],
+    ...all.flatMap(([metric, value = Infinity, goal]) =>
+      goal === undefined ? [] : [{ description: metric, distance: value / goal }],
     ),
     ...(goals.eventsPerSecond !== undefined
       ? [{ description: 'events/s', distance: goals.eventsPerSecond / (eventsPerSecond(ours) ?? 0) }]

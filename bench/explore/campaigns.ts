@@ -38,8 +38,8 @@ export async function compare(slow: Campaign, fast: Campaign): Promise<readonly 
     runs.filter((run) => run.campaign === campaign).map(({ seconds }) => seconds);
   const sum = (times: readonly number[]): number => times.reduce((a, b) => a + b);
   const ratio = sum(timesOf(slow)) / sum(timesOf(fast));
-  const least = Math.min(...timesOf(slow)) / Math.max(...timesOf(fast));
-  console.log(`${ratio.toFixed(2)} times as fast; ${least.toFixed(2)} by the least favourable pair`);
+  const minRatio = Math.min(...timesOf(slow)) / Math.max(...timesOf(fast));
+  console.log(`${ratio.toFixed(2)} times as fast; ${minRatio.toFixed(2)} by the least favourable pair`);
   return runs.map(({ report }) => report);
 }
 

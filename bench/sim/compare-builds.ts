@@ -28,20 +28,20 @@ export async function compareWithBuild(
 ): Promise<BuildComparison> {
   const speeds = [];
   for (let pair = 0; pair < PROCESS_PAIRS; pair++) {
-    const ours = await startSeedServer(program, options, []);
-    const theirs = await startSeedServer(program, [], ['--beside', folder]);
-    const times = [ours, theirs].map(() => Array.from({ length: SEEDS_PER_ROUND }, () => Infinity));
+    const ourServer = await startSeedServer(program, options, []);
+    const otherServer = await startSeedServer(program, [], ['--beside', folder]);
+    const times = [ourServer, otherServer].map(() => Array.from({ length: SEEDS_PER_ROUND }, () => Infinity));
     for (let seed = 0; seed < WARM_UP_SEEDS; seed++)
-      for (const { run } of [ours, theirs]) await run(seed + SEEDS_PER_ROUND);
+      for (const { run } of [ourServer, otherServer]) await run(seed + SEEDS_PER_ROUND);
     for (let round = 0; round < ROUNDS; round++) {
       for (let seed = 0; seed < SEEDS_PER_ROUND; seed++) {
-        for (const [at, { run }] of [ours, theirs].entries())
+        for (const [at, { run }] of [ourServer, otherServer].entries())
           times[at]![seed] = Math.min(times[at]![seed]!, await run(seed));
       }
     }
-    for (const { end } of [ours, theirs]) end();
-    const speedOf = (least: readonly number[]): number =>
-      (SEEDS_PER_ROUND * MEASURED_SECONDS * 1000) / least.reduce((sum, time) => sum + time, 0);
+    for (const { end } of [ourServer, otherServer]) end();
+    const speedOf = (minTimes: readonly number[]): number =>
+      (SEEDS_PER_ROUND * MEASURED_SECONDS * 1000) / minTimes.reduce((sum, time) => sum + time, 0);
     speeds.push({ ours: speedOf(times[0]!), theirs: speedOf(times[1]!) });
   }
   return {
@@ -60,9 +60,9 @@ interface Server {
 async function startSeedServer(
   program: string,
   nodeOptions: readonly string[],
-  given: readonly string[],
+  args: readonly string[],
 ): Promise<Server> {
-  const child = execaNode(program, ['--serve', ...given], {
+  const child = execaNode(program, ['--serve', ...args], {
     ipc: true,
     nodeOptions,
     reject: false,

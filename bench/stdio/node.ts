@@ -10,17 +10,18 @@ const inputLines = createInterface({ input: process.stdin });
 inputLines.once('line', (line) => {
   const { src, body } = JSON.parse(line) as InitMessage;
   const { node_id: id, node_ids: all, msg_id } = body;
-  const say = (dest: string, body: object): string => `${JSON.stringify({ src: id, dest, body })}\n`;
+  const formatMessage = (dest: string, body: object): string =>
+    `${JSON.stringify({ src: id, dest, body })}\n`;
   const balls = all
     .filter((other) => other !== id)
-    .map((dest) => say(dest, { type: 'ball', from: id, text: 'as long as many a message is' }));
-  process.stdout.write(say(src, { type: 'init_ok', in_reply_to: msg_id }));
+    .map((dest) => formatMessage(dest, { type: 'ball', from: id, text: 'as long as many a message is' }));
+  process.stdout.write(formatMessage(src, { type: 'init_ok', in_reply_to: msg_id }));
   inputLines.close();
   let next = all.indexOf(id);
   const pass = (count: number): void => {
-    let out = '';
-    for (let ball = 0; ball < count; ball++) out += balls[next++ % balls.length]!;
-    process.stdout.write(out);
+    let output = '';
+    for (let ball = 0; ball < count; ball++) output += balls[next++ % balls.length]!;
+    process.stdout.write(output);
   };
   process.stdin.on('data', (chunk: Buffer) => {
     let count = 0;

@@ -15,24 +15,24 @@ export interface CampaignOptions {
   /** In CPU seconds. */
   readonly budget: number;
   /** The folder for the runs, and for `output.log`, which has the CPU time of every line. */
-  readonly out: string;
+  readonly outputFolder: string;
 }
 
 export interface Campaign {
   /** The CPU seconds until each symptom appeared. */
-  readonly found: ReadonlyMap<RegExp, number>;
+  readonly cpuSecondsBySymptom: ReadonlyMap<RegExp, number>;
   /** The CPU seconds until the search was stopped. */
-  readonly spent: number;
+  readonly cpuSeconds: number;
   readonly seeds: number;
 }
 
 /** Ends when all symptoms have appeared, or when the budget or the seeds are used up. */
 export async function campaign(
-  { build, args, budget, out }: CampaignOptions,
+  { build, args, budget, outputFolder }: CampaignOptions,
   symptoms: readonly RegExp[],
 ): Promise<Campaign> {
-  mkdirSync(out, { recursive: true });
-  const common = ['--jobs', '1', '--keep-going', '--no-shrink', '--for', '24h', '--out', out];
+  mkdirSync(outputFolder, { recursive: true });
+  const common = ['--jobs', '1', '--keep-going', '--no-shrink', '--for', '24h', '--out', outputFolder];
   const main = join(build, 'dist/harness/cli/main.js');
   const command = execa(process.execPath, [main, 'explore', ...args, ...common], {
     env: { NO_COLOR: '1' },
@@ -40,28 +40,32 @@ export async function campaign(
     reject: false,
   });
   const cpu = new CpuTime(command.pid!);
-  let spent: number | undefined;
+  let cpuSeconds: number | undefined;
   const stop = (): void => {
-    if (spent === undefined) command.kill('SIGINT');
-    spent ??= cpu.read();
+    if (cpuSeconds === undefined) command.kill('SIGINT');
+    cpuSeconds ??= cpu.read();
   };
   const timer = setInterval(() => cpu.read() >= budget && stop(), READ_EVERY_MS);
-  const found = new Map<RegExp, number>();
+  const cpuSecondsBySymptom = new Map<RegExp, number>();
   let output = '';
   for await (const line of command.iterable({ from: 'all' })) {
     const seconds = cpu.read();
     output += `${line}\n`;
     if (!PROGRESS_LINE.test(line))
-      appendFileSync(join(out, 'output.log'), `${seconds.toFixed(0).padStart(5)} s  ${line}\n`);
-    if (spent !== undefined || !line.startsWith('✗')) continue;
+      appendFileSync(join(outputFolder, 'output.log'), `${seconds.toFixed(0).padStart(5)} s  ${line}\n`);
+    if (cpuSeconds !== undefined || !line.startsWith('✗')) continue;
     for (const symptom of symptoms)
-      if (!found.has(symptom) && symptom.test(line)) found.set(symptom, seconds);
-    if (symptoms.length > 0 && symptoms.every((symptom) => found.has(symptom))) stop();
+      if (!cpuSecondsBySymptom.has(symptom) && symptom.test(line)) cpuSecondsBySymptom.set(symptom, seconds);
+    if (symptoms.length > 0 && symptoms.every((symptom) => cpuSecondsBySymptom.has(symptom))) stop();
   }
   clearInterval(timer);
   const { exitCode } = await command;
   const seeds = /^([\d,]+) seeds?, /m.exec(output)?.[1];
   if (seeds === undefined)
     throw new Error(`faultline explore ${args.join(' ')} exited with ${exitCode}:\n${output}`);
-  return { found, spent: spent ?? cpu.read(), seeds: Number(seeds.replaceAll(',', '')) };
+  return {
+    cpuSecondsBySymptom,
+    cpuSeconds: cpuSeconds ?? cpu.read(),
+    seeds: Number(seeds.replaceAll(',', '')),
+  };
 }

@@ -9,7 +9,7 @@ interface Process {
   readonly parent: number;
   /** Identifies the process even if its PID is reused. */
   readonly key: string;
-  readonly own: number;
+  readonly ownTicks: number;
   readonly reapedChildTicks: number;
 }
 
@@ -31,9 +31,12 @@ export class CpuTime {
     const all = readdirSync('/proc').flatMap((name) => (/^\d+$/.test(name) ? readProcessStat(name) : []));
     const tree = all.filter(({ pid }) => pid === this.#root);
     for (const { pid } of tree) tree.push(...all.filter(({ parent }) => parent === pid));
-    for (const { key, own } of tree) this.#ticksByProcess.set(key, own);
+    for (const { key, ownTicks } of tree) this.#ticksByProcess.set(key, ownTicks);
     const seen = [...this.#ticksByProcess.values()].reduce((sum, ticks) => sum + ticks, 0);
-    const counted = tree.reduce((sum, { own, reapedChildTicks: reaped }) => sum + own + reaped, 0);
+    const counted = tree.reduce(
+      (sum, { ownTicks, reapedChildTicks }) => sum + ownTicks + reapedChildTicks,
+      0,
+    );
     this.#ticks = Math.max(this.#ticks, seen, counted);
     return this.#ticks / TICKS_PER_SECOND;
   }
@@ -45,9 +48,9 @@ function readProcessStat(pid: string): readonly Process[] {
     const fields = stat.slice(stat.lastIndexOf(')') + 2).split(' ');
     // The numbers are those of proc_pid_stat(5).
     const field = (number: number): number => Number(fields[number - 3]);
-    const [own, reaped] = [field(14) + field(15), field(16) + field(17)];
+    const [ownTicks, reaped] = [field(14) + field(15), field(16) + field(17)];
     return [
-      { pid: Number(pid), parent: field(4), key: `${pid} ${field(22)}`, own, reapedChildTicks: reaped },
+      { pid: Number(pid), parent: field(4), key: `${pid} ${field(22)}`, ownTicks, reapedChildTicks: reaped },
     ];
   } catch {
     return [];

@@ -27,13 +27,13 @@ function recordRows(section: string, rows: readonly MeasuredRow[]): void {
   }
 }
 
-for (const plain of PLAIN_PLANS) {
-  const rows = plain.rows.filter(isSelected);
+for (const plainPlan of PLAIN_PLANS) {
+  const rows = plainPlan.rows.filter(isSelected);
   if (rows.length === 0) continue;
-  if (plain.package !== undefined || options.libraries !== undefined)
-    recordRows('Plain plans', await measurePlain({ ...plain, rows }, options));
+  if (plainPlan.package !== undefined || options.libraries !== undefined)
+    recordRows('Plain plans', await measurePlain({ ...plainPlan, rows }, options));
   else {
-    console.error(`skipped ${plain.plan}, which needs --libraries`);
+    console.error(`skipped ${plainPlan.plan}, which needs --libraries`);
     if (options.only !== undefined) process.exitCode = 254;
   }
 }

@@ -20,35 +20,42 @@ const ABLATION_COLUMNS = {
   'no holds': ['--no-holds'],
 };
 
-export async function measurePlain(plain: PlainPlan, options: Options): Promise<readonly MeasuredRow[]> {
-  const { rows, control } = plain;
+export async function measurePlain(plainPlan: PlainPlan, options: Options): Promise<readonly MeasuredRow[]> {
+  const { rows, control } = plainPlan;
   const first = options.seed ?? randomInt(2 ** 30);
   const run = async (
     column: string,
     count: number,
-    { release = plain as Release, build = ROOT, args = [] as readonly string[] },
+    { release = plainPlan as Release, build = ROOT, args = [] as readonly string[] },
   ): Promise<readonly Campaign[]> => {
-    const bin = await installRelease(plain.package, release, options.releases);
-    const plan = planOf(plain, release, build === ROOT, options);
+    const bin = await installRelease(plainPlan.package, release, options.releases);
+    const plan = planOf(plainPlan, release, build === ROOT, options);
     const campaigns: Campaign[] = [];
     for (let seed = first; campaigns.length < count; seed += CAMPAIGN_SEED_STRIDE) {
-      const out = resolve(
+      const resultsFolder = resolve(
         options.out,
-        `${plain.plan}-${plain.release}-${column.replaceAll(' ', '-')}-${seed}`,
+        `${plainPlan.plan}-${plainPlan.release}-${column.replaceAll(' ', '-')}-${seed}`,
       );
-      const budget = 60 * (options.budget ?? plain.budget);
+      const budget = 60 * (options.budget ?? plainPlan.budget);
       const symptoms = rows.map(({ symptom }) => symptom);
-      console.error(`${plain.plan} ${release.release}, ${column}: see ${join(out, 'output.log')}`);
+      console.error(
+        `${plainPlan.plan} ${release.release}, ${column}: see ${join(resultsFolder, 'output.log')}`,
+      );
       campaigns.push(
         await campaign(
-          { build, args: [plan, ...bin, '--seed', String(seed), ...args], budget, out },
+          {
+            build,
+            args: [plan, ...bin, '--seed', String(seed), ...args],
+            budget,
+            outputFolder: resultsFolder,
+          },
           symptoms,
         ),
       );
     }
     return campaigns;
   };
-  const own = await run('defaults', options.campaigns, {});
+  const withDefaults = await run('defaults', options.campaigns, {});
   const others = new Map<string, readonly Campaign[]>();
   if (options.baseline !== undefined)
     others.set('baseline', await run('baseline', options.campaigns, { build: resolve(options.baseline) }));
@@ -62,29 +69,30 @@ export async function measurePlain(plain: PlainPlan, options: Options): Promise<
     name,
     cells: {
       bug: `[${title}](${source})`,
-      release: plain.release,
-      'CPU time': timesCell(own, symptom),
+      release: plainPlan.release,
+      'CPU time': timesCell(withDefaults, symptom),
       ...Object.fromEntries(
         [...others].map(([column, campaigns]) => [column, timesCell(campaigns, symptom)]),
       ),
       ...(fixed && {
-        control: `${control!.release}: ${fixed.found.has(symptom) ? 'found' : 'none'} in ${fixed.seeds} seeds`,
+        control: `${control!.release}: ${fixed.cpuSecondsBySymptom.has(symptom) ? 'found' : 'none'} in ${fixed.seeds} seeds`,
       }),
     },
     hasPassed:
-      2 * own.filter(({ found }) => found.has(symptom)).length > own.length &&
-      fixed?.found.has(symptom) !== true,
+      2 * withDefaults.filter(({ cpuSecondsBySymptom }) => cpuSecondsBySymptom.has(symptom)).length >
+        withDefaults.length && fixed?.cpuSecondsBySymptom.has(symptom) !== true,
   }));
 }
 
 /** A baseline may not know all fields of a library's plan, and then gets `PLAN-RELEASE.baseline.yaml`. */
 function planOf(
-  plain: PlainPlan,
+  plainPlan: PlainPlan,
   { release }: Release,
   isOwnBuild: boolean,
   { libraries = '' }: Options,
 ): string {
-  if (plain.package !== undefined) return join(ROOT, 'bench/track-record/plain', `${plain.plan}.yaml`);
-  const stem = resolve(libraries, `${plain.plan}-${release}`);
+  if (plainPlan.package !== undefined)
+    return join(ROOT, 'bench/track-record/plain', `${plainPlan.plan}.yaml`);
+  const stem = resolve(libraries, `${plainPlan.plan}-${release}`);
   return !isOwnBuild && existsSync(`${stem}.baseline.yaml`) ? `${stem}.baseline.yaml` : `${stem}.yaml`;
 }

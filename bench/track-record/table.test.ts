@@ -2,15 +2,15 @@ import { expect, test } from 'vitest';
 import { timesCell, withRow } from './table.ts';
 
 const TIMES = '| row | time | control |\n| - | - | - |\n| `a` | 9 s | none |\n';
-const PAGE = `## One\n\n${TIMES}\n| row | no holds |\n| - | - |\n\n## Two\n\n${TIMES}`;
+const SAMPLE_PAGE = `## One\n\n${TIMES}\n| row | no holds |\n| - | - |\n\n## Two\n\n${TIMES}`;
 
 test('a new measurement replaces only the measured cells of its row in the bug-finding results table, and only in its section', () => {
-  const page = withRow(PAGE, 'One', { name: 'a', cells: { time: '5 s' }, hasPassed: true });
-  expect(page).toBe(PAGE.replace('9 s', '5 s'));
+  const page = withRow(SAMPLE_PAGE, 'One', { name: 'a', cells: { time: '5 s' }, hasPassed: true });
+  expect(page).toBe(SAMPLE_PAGE.replace('9 s', '5 s'));
 });
 
 test('a new bug-finding measurement is appended as a row to each results table that has one of its columns', () => {
-  const page = withRow(PAGE, 'One', {
+  const page = withRow(SAMPLE_PAGE, 'One', {
     name: 'b',
     cells: { time: '5 s', 'no holds': '7 s' },
     hasPassed: true,
@@ -23,7 +23,7 @@ test('a campaign that missed the bug is shown as a lower bound on the CPU time',
   const campaigns = [new Map([[symptom, 12.4]]), new Map<RegExp, number>()];
   expect(
     timesCell(
-      campaigns.map((found) => ({ found, spent: 60, seeds: 9 })),
+      campaigns.map((cpuSecondsBySymptom) => ({ cpuSecondsBySymptom, cpuSeconds: 60, seeds: 9 })),
       symptom,
     ),
   ).toBe('12 s, > 60 s');

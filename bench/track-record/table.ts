@@ -31,8 +31,10 @@ export function publishedCells(
 
 /** A campaign that missed the symptom shows the time that it had. */
 export function timesCell(campaigns: readonly Campaign[], symptom: RegExp): string {
-  const times = campaigns.map(({ found, spent }) =>
-    found.has(symptom) ? `${Math.round(found.get(symptom)!)} s` : `> ${Math.round(spent)} s`,
+  const times = campaigns.map(({ cpuSecondsBySymptom, cpuSeconds }) =>
+    cpuSecondsBySymptom.has(symptom)
+      ? `${Math.round(cpuSecondsBySymptom.get(symptom)!)} s`
+      : `> ${Math.round(cpuSeconds)} s`,
   );
   return times.join(', ');
 }

@@ -13,7 +13,7 @@ const MAX_STALENESS_MS = MAX_STALENESS_NS / 1e6;
 
 const cases: readonly [name: string, history: string, verdict: string, summary: RegExp][] = [
   [
-    'valid: nothing before any write, then what was written',
+    'valid: a region is empty before its first write, and then has the written value',
     `0    0 invoke read x
      1    0 ok     read x null
      2    0 invoke write x "1"
@@ -24,7 +24,7 @@ const cases: readonly [name: string, history: string, verdict: string, summary: 
     /2 reads, each with an allowed value/,
   ],
   [
-    'valid: a read that is a little behind',
+    'valid: a stale read within the staleness bound',
     `0 0 invoke write "1"
      1 0 ok     write "1"
      2 0 invoke write "2"
@@ -35,7 +35,7 @@ const cases: readonly [name: string, history: string, verdict: string, summary: 
     /1 read/,
   ],
   [
-    'invalid: one that is too far behind',
+    'invalid: a stale read beyond the staleness bound',
     `0 0 invoke write "1"
      1 0 ok     write "1"
      2 0 invoke write "2"
@@ -55,7 +55,7 @@ const cases: readonly [name: string, history: string, verdict: string, summary: 
     /saw null, though a later write \(op 0\)/,
   ],
   [
-    'valid: writes side by side leave either, and all see the same',
+    'valid: all readers see the same one of two concurrent writes',
     `0 0 invoke write "1"
      1 1 invoke write "2"
      2 0 ok     write "1"
@@ -68,7 +68,7 @@ const cases: readonly [name: string, history: string, verdict: string, summary: 
     /2 reads/,
   ],
   [
-    'valid: not yet the same, soon after them',
+    'valid: readers disagree shortly after concurrent writes',
     `0 0 invoke write "1"
      1 1 invoke write "2"
      2 0 ok     write "1"
@@ -81,7 +81,7 @@ const cases: readonly [name: string, history: string, verdict: string, summary: 
     /2 reads/,
   ],
   [
-    'invalid: all succeeded, and readers go on seeing different data',
+    'invalid: readers keep disagreeing after successful concurrent writes',
     `0 0 invoke write "1"
      1 1 invoke write "2"
      2 0 ok     write "1"
@@ -94,7 +94,7 @@ const cases: readonly [name: string, history: string, verdict: string, summary: 
     /a read \(op 6\) saw "2", and another read \(op 4\) did not, although all writes had succeeded long before/,
   ],
   [
-    'invalid: the same, though a third is of unknown outcome',
+    'invalid: readers keep disagreeing on two successful writes, beside a third of unknown outcome',
     `0 0 invoke write "1"
      1 1 invoke write "2"
      2 0 ok     write "1"
@@ -109,7 +109,7 @@ const cases: readonly [name: string, history: string, verdict: string, summary: 
     /succeeded long before/,
   ],
   [
-    'valid: one of unknown outcome reached some replicas only',
+    'valid: a write of unknown outcome reached only some replicas',
     `0 0 invoke write "1"
      1 0 ok     write "1"
      2 1 invoke write "2"
@@ -137,7 +137,7 @@ const cases: readonly [name: string, history: string, verdict: string, summary: 
     /2 reads/,
   ],
   [
-    'invalid: a successful serial write ends that',
+    'invalid: an older value is read long after a successful serial write',
     `0 0 invoke write "1"
      1 1 invoke write "2"
      2 0 ok     write "1"
@@ -163,7 +163,7 @@ const cases: readonly [name: string, history: string, verdict: string, summary: 
     /2 reads/,
   ],
   [
-    'invalid: a failed one may not',
+    'invalid: the value of a failed write is read',
     `0 0 invoke write "1"
      1 1 invoke read
      2 1 ok     read "1" @n3
@@ -172,7 +172,7 @@ const cases: readonly [name: string, history: string, verdict: string, summary: 
     /a read \(op 1\) saw "1", whose write \(op 0\) failed/,
   ],
   [
-    'invalid: nor after',
+    'invalid: a value is read after its write has failed',
     `0 0 invoke write "1"
      1 0 fail   write "1"
      2 1 invoke read
@@ -181,7 +181,7 @@ const cases: readonly [name: string, history: string, verdict: string, summary: 
     /whose write \(op 0\) failed/,
   ],
   [
-    'invalid: a mixture',
+    'invalid: a read returns a mixture of writes',
     `0 0 invoke write "1"
      1 0 ok     write "1"
      2 1 invoke read
@@ -190,7 +190,7 @@ const cases: readonly [name: string, history: string, verdict: string, summary: 
     /saw {"torn":"k1=1;k1=2"}, although no write of that value to the region had begun/,
   ],
   [
-    'invalid: what is written only later',
+    'invalid: a value is read before its write',
     `0 1 invoke read
      1 1 ok     read "1"
      2 0 invoke write "1"
@@ -199,7 +199,7 @@ const cases: readonly [name: string, history: string, verdict: string, summary: 
     /a read \(op 0\) saw "1", although no write of that value to the region had begun/,
   ],
   [
-    'invalid: of another region',
+    'invalid: a read returns the value of another region',
     `0 0 invoke write a "1"
      1 0 ok     write a "1"
      2 0 invoke read b
@@ -251,9 +251,11 @@ function isValid(history: readonly Op[]): boolean {
    * bound before the read began.
    */
   const settled = ({ invocation, completion }: PairedOperation): readonly PairedOperation[] | undefined => {
-    const begun = succeeded.filter((write) => write.invocation.index < completion!.index);
-    const isLate = begun.every((write) => write.completion!.time + MAX_STALENESS_NS <= invocation.time);
-    return isLate ? begun : undefined;
+    const startedWrites = succeeded.filter((write) => write.invocation.index < completion!.index);
+    const isLate = startedWrites.every(
+      (write) => write.completion!.time + MAX_STALENESS_NS <= invocation.time,
+    );
+    return isLate ? startedWrites : undefined;
   };
   const reads = all.filter(
     ({ invocation, completion }) => invocation.f === 'read' && completion?.type === 'ok',

@@ -67,10 +67,10 @@ export function gfsRegions(): Objects {
 }
 
 interface RegionWrite {
-  readonly invoked: number;
+  readonly invocationIndex: number;
   /** The index of the completion, or Infinity while the write may still take effect. */
-  ended: number;
-  failed: boolean;
+  completionIndex: number;
+  hasFailed: boolean;
   /** Reads that saw this write before its outcome was known. These reads become violations if the write fails. */
   readonly earlyReads: BadRead[];
 }
@@ -82,7 +82,7 @@ interface RegionWrite {
 interface ObservedRead {
   readonly observation: Omit<BadRead, 'why'>;
   /** The index of the read's completion. */
-  readonly ended: number;
+  readonly completionIndex: number;
 }
 
 /** An acknowledgement. `latestWrite` is the last-invoked write among those acknowledged by `time`. */
@@ -101,51 +101,56 @@ class RegionJudge implements ObjectJudge<RegionDetails> {
   #reads = 0;
   #stalenessCheckedReadCount = 0;
 
-  invoked(invocation: Op): void {
+  onInvocation(invocation: Op): void {
     if (invocation.f !== 'write') return;
     const { value, index } = invocation;
     if (value === undefined || value === null) throw new MalformedOpError(invocation, 'expected a value');
     const name = identityKey(value);
     if (this.#writes.has(name))
       throw new MalformedOpError(invocation, 'expected a value that is written once');
-    this.#writes.set(name, { invoked: index, ended: Infinity, failed: false, earlyReads: [] });
+    this.#writes.set(name, {
+      invocationIndex: index,
+      completionIndex: Infinity,
+      hasFailed: false,
+      earlyReads: [],
+    });
   }
 
-  completed(invocation: Op, completion: Op): void {
+  onCompletion(invocation: Op, completion: Op): void {
     if (invocation.f === 'read') {
       if (completion.type === 'ok') this.#read(invocation, completion);
       return;
     }
     const write = this.#writes.get(identityKey(invocation.value ?? null));
     if (!write || completion.type === 'info') return;
-    write.ended = completion.index;
+    write.completionIndex = completion.index;
     if (completion.type === 'fail') {
-      write.failed = true;
+      write.hasFailed = true;
       this.#badReads.push(...write.earlyReads);
       return;
     }
     const before = this.#acknowledgements.at(-1)?.latestWrite;
-    const latest = before && before.invoked > write.invoked ? before : write;
+    const latest = before && before.invocationIndex > write.invocationIndex ? before : write;
     this.#acknowledgements.push({ time: completion.time, latestWrite: latest });
   }
 
   finish(): Judgement<RegionDetails> {
     this.#badReads.push(...this.#inconsistentReads());
-    const bad = this.#badReads.sort((a, b) => a.read - b.read);
+    const badReads = this.#badReads.sort((a, b) => a.read - b.read);
     const details: RegionDetails = {
       writes: this.#writes.size,
       acknowledged: this.#acknowledgements.length,
       reads: this.#reads,
       bounded: this.#stalenessCheckedReadCount,
-      bad: toTruncatedList(bad, (read) => read),
+      bad: toTruncatedList(badReads, (read) => read),
     };
-    if (bad[0]) {
+    if (badReads[0]) {
       const anomalies = firstOfEachKind(
-        bad.map((one) => ({ kind: ANOMALIES[one.why], summary: describeBadRead(one) })),
+        badReads.map((one) => ({ kind: ANOMALIES[one.why], summary: describeBadRead(one) })),
       );
       return {
         verdict: 'invalid',
-        summary: `${describeBadRead(bad[0])}${moreReadsText(bad.length - 1)}`,
+        summary: `${describeBadRead(badReads[0])}${moreReadsText(badReads.length - 1)}`,
         anomalies,
         details,
       };
@@ -162,36 +167,41 @@ class RegionJudge implements ObjectJudge<RegionDetails> {
     const floor = this.#acknowledgements[settled - 1]?.latestWrite;
     if (floor) this.#stalenessCheckedReadCount++;
     const { index: read } = invocation;
-    const bad = { read, value, node, write: null, after: floor?.invoked ?? null };
+    const badRead = { read, value, node, write: null, after: floor?.invocationIndex ?? null };
     if (value === null) {
-      if (floor) this.#badReads.push({ ...bad, why: 'lost' });
+      if (floor) this.#badReads.push({ ...badRead, why: 'lost' });
       return;
     }
     const write = this.#writes.get(identityKey(value));
     if (!write) {
-      this.#badReads.push({ ...bad, why: 'nowhere', after: null });
+      this.#badReads.push({ ...badRead, why: 'nowhere', after: null });
       return;
     }
-    const seen = { ...bad, write: write.invoked };
-    if (write.failed) this.#badReads.push({ ...seen, why: 'failed', after: null });
-    else if (floor && write.ended < floor.invoked) this.#badReads.push({ ...seen, why: 'lost' });
+    const seen = { ...badRead, write: write.invocationIndex };
+    if (write.hasFailed) this.#badReads.push({ ...seen, why: 'failed', after: null });
+    else if (floor && write.completionIndex < floor.invocationIndex)
+      this.#badReads.push({ ...seen, why: 'lost' });
     else {
-      if (write.ended === Infinity) write.earlyReads.push({ ...seen, why: 'failed', after: null });
+      if (write.completionIndex === Infinity) write.earlyReads.push({ ...seen, why: 'failed', after: null });
       const sights = this.#observedReads.get(settled) ?? new Map<RegionWrite, ObservedRead>();
       this.#observedReads.set(settled, sights);
-      if (!sights.has(write)) sights.set(write, { observation: seen, ended: completion.index });
+      if (!sights.has(write)) sights.set(write, { observation: seen, completionIndex: completion.index });
     }
   }
 
   /** Returns reads that disagree with an earlier read although every successful write begun so far had settled. */
   #inconsistentReads(): BadRead[] {
-    const succeeded = [...this.#writes.values()].filter(({ ended, failed }) => ended < Infinity && !failed);
-    const begunBy = (index: number): number => succeeded.filter(({ invoked }) => invoked < index).length;
+    const succeeded = [...this.#writes.values()].filter(
+      ({ completionIndex, hasFailed }) => completionIndex < Infinity && !hasFailed,
+    );
+    const begunBy = (index: number): number =>
+      succeeded.filter(({ invocationIndex }) => invocationIndex < index).length;
     return [...this.#observedReads].flatMap(([settled, sights]) => {
       if (sights.size < 2) return [];
       const [first, ...others] = [...sights]
         .filter(
-          ([{ ended, failed }, sight]) => ended < Infinity && !failed && begunBy(sight.ended) === settled,
+          ([{ completionIndex, hasFailed }, observation]) =>
+            completionIndex < Infinity && !hasFailed && begunBy(observation.completionIndex) === settled,
         )
         .map(([, { observation }]) => observation);
       return others.map((seen) => ({

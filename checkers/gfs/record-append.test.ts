@@ -13,7 +13,7 @@ const MAX_STALENESS_MS = MAX_STALENESS_NS / 1e6;
 
 const cases: readonly [name: string, history: string, verdict: string, summary: RegExp][] = [
   [
-    'valid: where they were said to be, and once more elsewhere',
+    'valid: records are at their acknowledged offsets, with a duplicate elsewhere',
     `0 0 invoke append "1"
      1 1 invoke append "2"
      2 0 ok     append 40
@@ -24,7 +24,7 @@ const cases: readonly [name: string, history: string, verdict: string, summary: 
     /2 records acknowledged and found at their offsets, in 1 read/,
   ],
   [
-    'valid: one of unknown outcome may be there, or not, or twice',
+    'valid: an append of unknown outcome may be present, absent or duplicated',
     `0 0 invoke append "1"
      1 0 info   append "1"
      2 1 invoke records
@@ -35,7 +35,7 @@ const cases: readonly [name: string, history: string, verdict: string, summary: 
     /0 records acknowledged/,
   ],
   [
-    'valid: a read that is a little behind',
+    'valid: a stale read within the staleness bound',
     `0 0 invoke append "1"
      1 0 ok     append 0
      ${MAX_STALENESS_MS} 0 invoke records
@@ -44,7 +44,7 @@ const cases: readonly [name: string, history: string, verdict: string, summary: 
     /1 record acknowledged/,
   ],
   [
-    'invalid: one that is too far behind',
+    'invalid: a stale read beyond the staleness bound',
     `0 0 invoke append "1"
      1 0 ok     append 0
      ${MAX_STALENESS_MS + 1} 0 invoke records
@@ -53,7 +53,7 @@ const cases: readonly [name: string, history: string, verdict: string, summary: 
     /a read \(op 2\) does not show "1" at offset 0, where it was acknowledged \(op 0\)/,
   ],
   [
-    'invalid: it is there, but not where it was said to be',
+    'invalid: a record is present, but not at its acknowledged offset',
     `0 0 invoke append "1"
      1 0 ok     append 0
      ${MAX_STALENESS_MS + 1} 0 invoke records
@@ -62,7 +62,7 @@ const cases: readonly [name: string, history: string, verdict: string, summary: 
     /does not show "1" at offset 0/,
   ],
   [
-    'invalid: part of a record',
+    'invalid: a read returns part of a record',
     `0 0 invoke append "1"
      1 1 invoke records
      2 1 ok     records [[0,{"torn":"k1=1;k"}]]`,
@@ -70,7 +70,7 @@ const cases: readonly [name: string, history: string, verdict: string, summary: 
     /a read \(op 1\) shows {"torn":"k1=1;k"} at offset 0, although no append of that record had begun/,
   ],
   [
-    'invalid: of another file',
+    'invalid: a read returns a record of another file',
     `0 0 invoke append a "1"
      1 0 ok     append a 0
      2 1 invoke records b
@@ -79,7 +79,7 @@ const cases: readonly [name: string, history: string, verdict: string, summary: 
     /"b": a read \(op 2\) shows "1" at offset 0, although no append of that record had begun/,
   ],
   [
-    'invalid: one that failed',
+    'invalid: a read returns the record of a failed append',
     `0 0 invoke append "1"
      1 1 invoke records
      2 1 ok     records [[0,"1"]]
@@ -88,7 +88,7 @@ const cases: readonly [name: string, history: string, verdict: string, summary: 
     /shows "1" at offset 0, whose append \(op 0\) failed/,
   ],
   [
-    'invalid: not in order',
+    'invalid: a read returns records out of order',
     `0 0 invoke append "1"
      1 1 invoke append "2"
      2 2 invoke records
@@ -97,7 +97,7 @@ const cases: readonly [name: string, history: string, verdict: string, summary: 
     /shows "2" at offset 0, which does not follow the previous record/,
   ],
   [
-    'invalid: nor two in one place',
+    'invalid: a read returns two records at one offset',
     `0 0 invoke append "1"
      1 1 invoke append "2"
      2 2 invoke records
@@ -106,7 +106,7 @@ const cases: readonly [name: string, history: string, verdict: string, summary: 
     /shows "2" at offset 20, which does not follow the previous record/,
   ],
   [
-    'invalid: one offset for two',
+    'invalid: two appends are acknowledged with the same offset',
     `0 0 invoke append "1"
      1 0 ok     append 0
      2 1 invoke append "2"

@@ -61,10 +61,10 @@ export function recordAppend(): Objects {
 }
 
 interface RecordAppend {
-  readonly invoked: number;
+  readonly invocationIndex: number;
   readonly record: Json;
   isPending: boolean;
-  failed: boolean;
+  hasFailed: boolean;
   /** Reads that returned the record before the append completed. They become violations if the append fails. */
   readonly earlyReads: BadRecord[];
 }
@@ -85,36 +85,47 @@ class RecordJudge implements ObjectJudge<RecordDetails> {
   #reads = 0;
   #duplicates = 0;
 
-  invoked(invocation: Op): void {
+  onInvocation(invocation: Op): void {
     if (invocation.f !== 'append') return;
     const { value: record, index } = invocation;
     if (record === undefined || record === null) throw new MalformedOpError(invocation, 'expected a record');
     const name = identityKey(record);
     if (this.#appends.has(name))
       throw new MalformedOpError(invocation, 'expected a record that is appended once');
-    this.#appends.set(name, { invoked: index, record, isPending: true, failed: false, earlyReads: [] });
+    this.#appends.set(name, {
+      invocationIndex: index,
+      record,
+      isPending: true,
+      hasFailed: false,
+      earlyReads: [],
+    });
   }
 
-  completed(invocation: Op, completion: Op): void {
+  onCompletion(invocation: Op, completion: Op): void {
     if (invocation.f === 'append') this.#recordAppend(invocation, completion);
     else if (completion.type === 'ok') this.#read(invocation, completion);
   }
 
   finish(): Judgement<RecordDetails> {
-    const bad = this.#badRecords.sort((a, b) => a.read - b.read);
+    const badRecords = this.#badRecords.sort((a, b) => a.read - b.read);
     const details: RecordDetails = {
       appended: this.#appends.size,
       acknowledged: this.#acknowledgedAppends.length,
       reads: this.#reads,
       duplicates: this.#duplicates,
-      bad: toTruncatedList(bad, (one) => one),
+      bad: toTruncatedList(badRecords, (one) => one),
     };
-    const more = bad.length > 1 ? `; and ${bad.length - 1} more` : '';
-    if (bad[0]) {
+    const moreSuffix = badRecords.length > 1 ? `; and ${badRecords.length - 1} more` : '';
+    if (badRecords[0]) {
       const anomalies = firstOfEachKind(
-        bad.map((one) => ({ kind: ANOMALIES[one.why], summary: describeBadRecord(one) })),
+        badRecords.map((one) => ({ kind: ANOMALIES[one.why], summary: describeBadRecord(one) })),
       );
-      return { verdict: 'invalid', summary: `${describeBadRecord(bad[0])}${more}`, anomalies, details };
+      return {
+        verdict: 'invalid',
+        summary: `${describeBadRecord(badRecords[0])}${moreSuffix}`,
+        anomalies,
+        details,
+      };
     }
     if (this.#reads === 0) return { verdict: 'unknown', summary: 'no read succeeded', details };
     const summary = `${formatCount(this.#acknowledgedAppends.length, 'record')} acknowledged and found at their offsets, in ${formatCount(this.#reads, 'read')}`;
@@ -127,7 +138,7 @@ class RecordJudge implements ObjectJudge<RecordDetails> {
     if (!append || completion.type === 'info') return;
     append.isPending = false;
     if (completion.type === 'fail') {
-      append.failed = true;
+      append.hasFailed = true;
       this.#badRecords.push(...append.earlyReads);
       return;
     }
@@ -135,8 +146,14 @@ class RecordJudge implements ObjectJudge<RecordDetails> {
     if (typeof offset !== 'number') throw new MalformedOpError(completion, 'expected an offset');
     const other = this.#byOffset.get(offset);
     if (other) {
-      const { invoked, record } = append;
-      this.#badRecords.push({ why: 'twice', record, offset, append: invoked, read: other.invoked });
+      const { invocationIndex, record } = append;
+      this.#badRecords.push({
+        why: 'twice',
+        record,
+        offset,
+        append: invocationIndex,
+        read: other.invocationIndex,
+      });
     }
     this.#byOffset.set(offset, append);
     this.#acknowledgedAppends.push({ append, name, offset, time });
@@ -151,11 +168,11 @@ class RecordJudge implements ObjectJudge<RecordDetails> {
     for (const [offset, record] of entries) {
       const name = identityKey(record);
       const append = this.#appends.get(name);
-      const bad = { record, offset, append: append?.invoked ?? null, read };
-      if (!append) this.#badRecords.push({ ...bad, why: 'nowhere' });
-      else if (append.failed) this.#badRecords.push({ ...bad, why: 'failed' });
-      else if (append.isPending) append.earlyReads.push({ ...bad, why: 'failed' });
-      if (offset <= end) this.#badRecords.push({ ...bad, why: 'order' });
+      const badRecord = { record, offset, append: append?.invocationIndex ?? null, read };
+      if (!append) this.#badRecords.push({ ...badRecord, why: 'nowhere' });
+      else if (append.hasFailed) this.#badRecords.push({ ...badRecord, why: 'failed' });
+      else if (append.isPending) append.earlyReads.push({ ...badRecord, why: 'failed' });
+      if (offset <= end) this.#badRecords.push({ ...badRecord, why: 'order' });
       end = offset;
       at.set(offset, name);
     }
@@ -163,8 +180,8 @@ class RecordJudge implements ObjectJudge<RecordDetails> {
     for (const { append, name, offset, time: acknowledged } of this.#acknowledgedAppends) {
       if (acknowledged > time - MAX_STALENESS_NS) break;
       if (at.get(offset) === name) continue;
-      const { record, invoked } = append;
-      this.#badRecords.push({ why: 'lost', record, offset, append: invoked, read });
+      const { record, invocationIndex } = append;
+      this.#badRecords.push({ why: 'lost', record, offset, append: invocationIndex, read });
     }
   }
 }
@@ -181,16 +198,16 @@ function entriesOf(completion: Op): readonly (readonly [number, Json])[] {
 }
 
 function describeBadRecord({ why, record, offset, append, read }: BadRecord): string {
-  const what = `${formatValue(record)} at offset ${offset}`;
+  const recordText = `${formatValue(record)} at offset ${offset}`;
   switch (why) {
     case 'nowhere':
-      return `a read (op ${read}) shows ${what}, although no append of that record had begun`;
+      return `a read (op ${read}) shows ${recordText}, although no append of that record had begun`;
     case 'failed':
-      return `a read (op ${read}) shows ${what}, whose append (op ${append}) failed`;
+      return `a read (op ${read}) shows ${recordText}, whose append (op ${append}) failed`;
     case 'order':
-      return `a read (op ${read}) shows ${what}, which does not follow the previous record`;
+      return `a read (op ${read}) shows ${recordText}, which does not follow the previous record`;
     case 'lost':
-      return `a read (op ${read}) does not show ${what}, where it was acknowledged (op ${append})`;
+      return `a read (op ${read}) does not show ${recordText}, where it was acknowledged (op ${append})`;
     case 'twice':
       return `two records were acknowledged at offset ${offset} (ops ${read} and ${append})`;
   }

@@ -45,7 +45,7 @@ export class Breaches {
     return this.#statusCountByNode;
   }
 
-  get all(): readonly InvariantState[] {
+  get states(): readonly InvariantState[] {
     return this.#invariantStates;
   }
 
@@ -62,7 +62,7 @@ export class Breaches {
       (this.#statusCountByNode.get(node) ?? 0) + (status === undefined ? 0 : 1),
     );
     deepFreeze(status?.facts);
-    const found: InvariantViolation[] = [];
+    const invariantViolations: InvariantViolation[] = [];
     for (const watched of this.#invariantStates) {
       if (watched.breach !== undefined || watched.bug !== undefined) continue;
       const { invariant } = watched;
@@ -70,12 +70,12 @@ export class Breaches {
         const broken = parseViolation(invariant.observe(sample));
         if (broken === undefined) continue;
         watched.breach = { invariant: invariant.name, ...broken, time, index };
-        found.push(watched.breach);
+        invariantViolations.push(watched.breach);
       } catch (error) {
         watched.bug = describeInvariantError(error);
       }
     }
-    return found;
+    return invariantViolations;
   }
 }
 
@@ -91,8 +91,8 @@ function parseViolation(returned: unknown): Broken | undefined {
   if (returned === undefined) return undefined;
   const { what, nodes = [], evidence = null } = (returned ?? {}) as Partial<Broken>;
   if (typeof what !== 'string' || !Array.isArray(nodes)) {
-    const shown = returned instanceof Promise ? 'a promise' : JSON.stringify(returned);
-    throw new TypeError(`observe returned ${shown}; expected undefined or { what, nodes, evidence }`);
+    const resultText = returned instanceof Promise ? 'a promise' : JSON.stringify(returned);
+    throw new TypeError(`observe returned ${resultText}; expected undefined or { what, nodes, evidence }`);
   }
   // The evidence is written to a file, so convert it to JSON now, or throw if that fails.
   return { what, nodes: nodes.map(String), evidence: JSON.parse(JSON.stringify(evidence)) as Json };
@@ -114,6 +114,6 @@ function describeInvariantError(error: unknown): string {
 }
 
 function fileOf({ stack }: Error): string | undefined {
-  const [, where] = STACK_FRAME.exec(stack ?? '') ?? [];
-  return where?.startsWith('file:') ? fileURLToPath(where) : where;
+  const [, location] = STACK_FRAME.exec(stack ?? '') ?? [];
+  return location?.startsWith('file:') ? fileURLToPath(location) : location;
 }

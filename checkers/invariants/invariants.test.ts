@@ -10,8 +10,8 @@ const SECOND = 1e9;
 
 /** Returns a `node.status` op as the host records it. Without `facts`, the node did not respond. */
 function statusOp(index: number, node: string, facts?: Json, state = 'up'): Op {
-  const said = { role: 'follower', term: 1, leader: null, logEnd: 1, commit: 1, applied: 1 };
-  const value = facts === undefined ? { state } : { state, ...said, facts };
+  const reportedStatus = { role: 'follower', term: 1, leader: null, logEnd: 1, commit: 1, applied: 1 };
+  const value = facts === undefined ? { state } : { state, ...reportedStatus, facts };
   return { index, time: index * SECOND, process: 'host', type: 'info', f: 'node.status', node, value };
 }
 
@@ -56,7 +56,7 @@ test.each<[string, SystemInvariants | undefined, readonly Op[], RegExp]>([
   ],
   [
     "the system's invariants are not loaded",
-    { system: 'mine', invariants: [], missing: 'in ./system' },
+    { system: 'mine', invariants: [], loadProblem: 'in ./system' },
     [statusOp(0, 'n1', AGREEING_FACTS)],
     /^in .\/system$/,
   ],
@@ -87,20 +87,20 @@ test('the invariants check reports the first violation and also later ones', () 
   ]);
 });
 
-test('a violated invariant is not checked again, but the others are', () => {
-  const asked = { a: 0, b: 0 };
-  const always = (name: 'a' | 'b', breaks: boolean) => (): Invariant => ({
+test('the invariants check skips an invariant after its first violation, and keeps checking the others', () => {
+  const callCounts = { a: 0, b: 0 };
+  const constantInvariant = (name: 'a' | 'b', breaks: boolean) => (): Invariant => ({
     name,
     about: '',
     observe: () => {
-      asked[name]++;
+      callCounts[name]++;
       return breaks ? { what: 'it', nodes: [], evidence: null } : undefined;
     },
   });
-  const breaches = new Breaches([always('a', true), always('b', false)]);
+  const breaches = new Breaches([constantInvariant('a', true), constantInvariant('b', false)]);
   const found = [0, 1, 2].map((index) => breaches.push(statusOp(index, 'n1', null)).map((b) => b.invariant));
   expect(found).toEqual([['a'], [], []]);
-  expect(asked).toEqual({ a: 1, b: 3 });
+  expect(callCounts).toEqual({ a: 1, b: 3 });
 });
 
 test('the invariants check ignores ops other than status samples', () => {
@@ -113,12 +113,12 @@ test('the invariants check ignores ops other than status samples', () => {
 });
 
 describe('a buggy invariant', () => {
-  const faulty = (observe: (...given: never[]) => unknown): SystemInvariants['invariants'][number] => {
+  const faulty = (observe: (...args: never[]) => unknown): SystemInvariants['invariants'][number] => {
     return () => ({ name: 'mine', about: 'it', observe }) as unknown as Invariant;
   };
   const statuses = [statusOp(0, 'n1', AGREEING_FACTS), statusOp(1, 'n2', AGREEING_FACTS)];
 
-  test.each<[string, (...given: never[]) => unknown, RegExp]>([
+  test.each<[string, (...args: never[]) => unknown, RegExp]>([
     [
       'throws',
       ({ status }: { status: { facts: { nosuch: number[] } } }) => status.facts.nosuch.length,

@@ -18,7 +18,7 @@ export interface SystemInvariants {
   readonly system: string;
   readonly invariants: readonly MakeInvariant[];
   /** The reason why the system's invariants could not be loaded. */
-  readonly missing?: string;
+  readonly loadProblem?: string;
   readonly warnings?: readonly string[];
 }
 
@@ -51,10 +51,10 @@ export class Invariants implements Checker {
   readonly #pairing = new Pairing();
   #malformedReason: string | undefined;
 
-  /** `of` holds the system's name and invariants, and is undefined if the system is unknown. */
-  constructor(of: SystemInvariants | undefined) {
-    this.#systemInvariants = of;
-    this.#breaches = new Breaches(of?.invariants ?? []);
+  /** `systemInvariants` holds the system's name and invariants, and is undefined if the system is unknown. */
+  constructor(systemInvariants: SystemInvariants | undefined) {
+    this.#systemInvariants = systemInvariants;
+    this.#breaches = new Breaches(systemInvariants?.invariants ?? []);
   }
 
   push(op: Op): void {
@@ -71,11 +71,11 @@ export class Invariants implements Checker {
 
   finish(): CheckResult {
     if (this.#malformedReason !== undefined) return this.#buildResult('unknown', this.#malformedReason, null);
-    const { all, responseCounts: answers } = this.#breaches;
+    const { states, responseCounts } = this.#breaches;
     const details: InvariantsDetails = {
       system: this.#systemInvariants?.system ?? null,
-      answers: Object.fromEntries(answers),
-      invariants: all.map(({ invariant: { name, about, compared }, breach, bug }) => ({
+      answers: Object.fromEntries(responseCounts),
+      invariants: states.map(({ invariant: { name, about, compared }, breach, bug }) => ({
         name,
         about,
         compared: compared ?? null,
@@ -83,7 +83,7 @@ export class Invariants implements Checker {
         broken: breach === undefined ? null : breachDetails(breach),
       })),
     };
-    const breaches = all.flatMap(({ breach }) => breach ?? []).sort((a, b) => a.index - b.index);
+    const breaches = states.flatMap(({ breach }) => breach ?? []).sort((a, b) => a.index - b.index);
     const anomalies = breaches.map((breach) => ({
       kind: breach.invariant,
       summary: describeViolations([breach]),
@@ -92,13 +92,15 @@ export class Invariants implements Checker {
       return { ...this.#buildResult('invalid', describeViolations(breaches), details), anomalies };
     const reason = this.#whyInconclusive();
     if (reason !== undefined) return this.#buildResult('unknown', reason, details);
-    const samples = [...answers.values()].reduce((sum, n) => sum + n, 0);
+    const samples = [...responseCounts.values()].reduce((sum, n) => sum + n, 0);
     const untested = this.#untestedInvariants();
-    const held = all.map(({ invariant: { name } }) => name).filter((name) => !untested.has(name));
-    const nodes = `${answers.size} ${answers.size === 1 ? 'node' : 'nodes'}`;
+    const satisfiedNames = states
+      .map(({ invariant: { name } }) => name)
+      .filter((name) => !untested.has(name));
+    const nodes = `${responseCounts.size} ${responseCounts.size === 1 ? 'node' : 'nodes'}`;
     const summary =
-      held.length > 0
-        ? `${held.join(', ')}: held in ${samples} status samples from ${nodes}`
+      satisfiedNames.length > 0
+        ? `${satisfiedNames.join(', ')}: held in ${samples} status samples from ${nodes}`
         : 'nothing to check';
     const warnings = [
       ...[...untested].map(([name, { why }]) => `${name} was not checked: ${why}`),
@@ -110,34 +112,36 @@ export class Invariants implements Checker {
   /** Returns the invariants of a program that had nothing to check, by name. */
   #untestedInvariants(): ReadonlyMap<string, { readonly why: string; readonly isDefault: boolean }> {
     return new Map(
-      this.#breaches.all.flatMap(({ invariant }) => {
+      this.#breaches.states.flatMap(({ invariant }) => {
         if (!(invariant instanceof PerGroupInvariant)) return [];
-        const why = invariant.missingEvidence();
-        return why === undefined ? [] : [[invariant.name, { why, isDefault: invariant.isDefault }] as const];
+        const reason = invariant.missingEvidence();
+        return reason === undefined
+          ? []
+          : [[invariant.name, { why: reason, isDefault: invariant.isDefault }] as const];
       }),
     );
   }
 
   /** Returns the reason why the check is inconclusive, if any. */
   #whyInconclusive(): string | undefined {
-    const { all, responseCounts: answers } = this.#breaches;
-    const faulty = all.find(({ bug }) => bug !== undefined);
+    const { states, responseCounts } = this.#breaches;
+    const faulty = states.find(({ bug }) => bug !== undefined);
     if (faulty !== undefined) return `the invariant ${faulty.invariant.name} has a bug: ${faulty.bug}`;
-    if (this.#systemInvariants?.missing !== undefined) return this.#systemInvariants.missing;
-    if (all.length === 0) {
+    if (this.#systemInvariants?.loadProblem !== undefined) return this.#systemInvariants.loadProblem;
+    if (states.length === 0) {
       return this.#systemInvariants === undefined
         ? 'the history does not name its system'
         : `${this.#systemInvariants.system} has no invariants`;
     }
-    if (all.every(({ invariant }) => invariant instanceof PerGroupInvariant)) {
-      const asked = [...this.#untestedInvariants()].find(([, { isDefault }]) => !isDefault);
-      return asked && `${asked[0]} was not checked: ${asked[1].why}`;
+    if (states.every(({ invariant }) => invariant instanceof PerGroupInvariant)) {
+      const requestedInvariant = [...this.#untestedInvariants()].find(([, { isDefault }]) => !isDefault);
+      return requestedInvariant && `${requestedInvariant[0]} was not checked: ${requestedInvariant[1].why}`;
     }
-    if (answers.size === 0) return 'no node status was sampled';
-    const answering = [...answers].flatMap(([node, n]) => (n > 0 ? [node] : []));
-    if (answering.length === 0) return `none of the ${answers.size} nodes reported a status`;
+    if (responseCounts.size === 0) return 'no node status was sampled';
+    const answering = [...responseCounts].flatMap(([node, n]) => (n > 0 ? [node] : []));
+    if (answering.length === 0) return `none of the ${responseCounts.size} nodes reported a status`;
     if (answering.length === 1) return `only ${answering[0]} reported a status`;
-    const idle = all.find(({ invariant: { compared } }) => compared === 0);
+    const idle = states.find(({ invariant: { compared } }) => compared === 0);
     return idle && `${idle.invariant.name}: no two nodes reported comparable statuses`;
   }
 
@@ -162,6 +166,7 @@ function breachDetails({
 
 function describeViolations([first, ...others]: readonly InvariantViolation[]): string {
   const { invariant, time, what } = first!;
-  const more = others.length === 0 ? '' : `; then ${others.map((breach) => breach.invariant).join(', ')}`;
-  return `${invariant} was broken at ${(time / 1e9).toFixed(2)} s: ${what}${more}`;
+  const moreSuffix =
+    others.length === 0 ? '' : `; then ${others.map((breach) => breach.invariant).join(', ')}`;
+  return `${invariant} was broken at ${(time / 1e9).toFixed(2)} s: ${what}${moreSuffix}`;
 }

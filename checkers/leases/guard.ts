@@ -11,7 +11,7 @@ export type Guard = (typeof GUARD_KINDS)[number];
 export interface GuardResult {
   readonly breaches: readonly RuleViolation[];
   /** The number of writes that the guard refused. */
-  readonly refused: number;
+  readonly refusedWriteCount: number;
 }
 
 export function replayResource(leases: readonly Lease[], guard: Guard): GuardResult {
@@ -22,21 +22,21 @@ export function replayResource(leases: readonly Lease[], guard: Guard): GuardRes
     return writes ? [read, { lease, index: release.index, isWrite: true }] : [read];
   });
   const breaches: RuleViolation[] = [];
-  let [refused, highest] = [0, -Infinity];
+  let [refusedWriteCount, highest] = [0, -Infinity];
   let writer: Lease | undefined;
   for (const { lease, isWrite } of accesses.sort((a, b) => a.index - b.index)) {
     const { token = -Infinity } = lease;
     highest = Math.max(highest, token);
     if (!isWrite) continue;
     if (guard === 'token' && token < highest) {
-      refused++;
+      refusedWriteCount++;
       continue;
     }
     if (writer !== undefined && writer.release!.index > lease.granted.index)
       breaches.push(lostUpdate(writer, lease));
     writer = lease;
   }
-  return { breaches, refused };
+  return { breaches, refusedWriteCount };
 }
 
 function lostUpdate(lost: Lease, { holder, acquire, release }: Lease): RuleViolation {

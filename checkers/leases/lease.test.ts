@@ -6,23 +6,23 @@ import type { BreachDetails } from '../breaches.ts';
 import { LeaseChecker, type LeaseOptions } from './lease.ts';
 
 /** The time to live in seconds. Operations begin and end at whole seconds. */
-const TTL = 4;
+const TTL_SECONDS = 4;
 
 interface Call {
   readonly holder: number;
   readonly f: 'acquire' | 'renew' | 'release' | 'revoke';
   readonly from: number;
-  readonly until: number;
+  readonly endTime: number;
   readonly type: 'ok' | 'fail' | 'info';
   readonly token?: number;
 }
 
 function check(calls: readonly Call[], extra: readonly Partial<Op>[] = [], options: LeaseOptions = {}) {
-  const ops = calls.flatMap(({ holder, f, from, until, type, token }, process) => {
-    const op = { process, f, key: 'k1', value: { holder: `h${holder}`, ttl: TTL * 1000 } };
+  const ops = calls.flatMap(({ holder, f, from, endTime, type, token }, process) => {
+    const op = { process, f, key: 'k1', value: { holder: `h${holder}`, ttl: TTL_SECONDS * 1000 } };
     return [
       { ...op, type: 'invoke', time: from * 1e9 },
-      { ...op, type, time: until * 1e9 + 1, ...(f === 'acquire' && { value: token ?? null }) },
+      { ...op, type, time: endTime * 1e9 + 1, ...(f === 'acquire' && { value: token ?? null }) },
     ];
   });
   const checker = new LeaseChecker(options);
@@ -35,9 +35,9 @@ function check(calls: readonly Call[], extra: readonly Partial<Op>[] = [], optio
 function isPossible(left: readonly Call[], now = 0, lock = { holder: -1, expires: 0, token: -1 }): boolean {
   if (left.every(({ type }) => type !== 'ok')) return true;
   return left.some((call) => {
-    const { holder, f, from, until, type, token = lock.token } = call;
+    const { holder, f, from, endTime, type, token = lock.token } = call;
     const time = Math.max(now, from, f === 'acquire' ? lock.expires : 0);
-    if (type === 'fail' || (type === 'ok' && time > until)) return false;
+    if (type === 'fail' || (type === 'ok' && time > endTime)) return false;
     const next = (state: typeof lock): boolean =>
       isPossible(
         left.filter((one) => one !== call),
@@ -47,9 +47,12 @@ function isPossible(left: readonly Call[], now = 0, lock = { holder: -1, expires
     // A lease that was revoked cannot get the lock any more.
     if (f === 'revoke' && left.some((one) => one.holder === holder && one.f === 'acquire')) return false;
     if (f === 'acquire')
-      return (call.token === undefined || token > lock.token) && next({ holder, expires: time + TTL, token });
+      return (
+        (call.token === undefined || token > lock.token) &&
+        next({ holder, expires: time + TTL_SECONDS, token })
+      );
     // A server may expire a lease late, and may acknowledge the release of one that is gone.
-    if (f === 'renew') return lock.holder === holder && next({ ...lock, expires: time + TTL });
+    if (f === 'renew') return lock.holder === holder && next({ ...lock, expires: time + TTL_SECONDS });
     return next(lock.holder === holder ? { ...lock, holder: -1, expires: 0 } : lock);
   });
 }
@@ -66,16 +69,16 @@ function randomCalls(seed: number, longest: number, hasTokens: boolean): readonl
     );
     const revoked = time + int(4);
     const revokes: Call[] =
-      int(4) === 0 ? [{ holder, f: 'revoke', from: revoked, until: revoked, type: 'ok' }] : [];
-    const own = functions.map((f): Call => {
-      const [from, until] = [time, time + int(longest + 1)];
-      time = until + 1 + int(2);
+      int(4) === 0 ? [{ holder, f: 'revoke', from: revoked, endTime: revoked, type: 'ok' }] : [];
+    const holderCalls = functions.map((f): Call => {
+      const [from, endTime] = [time, time + int(longest + 1)];
+      time = endTime + 1 + int(2);
       const type = f === 'acquire' || longest === 0 ? 'ok' : ((['fail', 'info'] as const)[int(8)] ?? 'ok');
       const token = f === 'acquire' && hasTokens && { token: int(8) === 0 ? int(3) : holder };
-      return { holder, f, from, until, type, ...token };
+      return { holder, f, from, endTime, type, ...token };
     });
     // The renewal of a revoked lease is judged only if the lock has changed hands.
-    return longest === 0 ? own : [...own, ...revokes];
+    return longest === 0 ? holderCalls : [...holderCalls, ...revokes];
   });
 }
 
@@ -109,7 +112,7 @@ const call = (holder: number, f: Call['f'], at: number, token?: number): Call =>
   holder,
   f,
   from: at,
-  until: at,
+  endTime: at,
   type: 'ok',
   ...(token !== undefined && { token }),
 });
@@ -129,11 +132,11 @@ test.each<[string, Call[]]>([
   ],
   [
     'lock without a lease: h2 got k1 by 9.000 s (op 2), but the lease of h2 had been revoked by 3.000 s (op 3), and the earlier lease of h1 lasted at least until 4.960 s (op 0)',
-    [{ ...call(2, 'acquire', 2, 8), until: 9 }, call(2, 'revoke', 3)],
+    [{ ...call(2, 'acquire', 2, 8), endTime: 9 }, call(2, 'revoke', 3)],
   ],
   [
     'two holders: h3 got k1 by 7.000 s (op 3), but the lease of h2, which has a lower token, lasted at least until 9.960 s (op 2)',
-    [{ ...call(2, 'acquire', 6, 8), until: 8 }, call(3, 'acquire', 7, 9)],
+    [{ ...call(2, 'acquire', 6, 8), endTime: 8 }, call(3, 'acquire', 7, 9)],
   ],
   ['duplicate token: op 0 and op 2 both got token 7', [call(2, 'acquire', 6, 7)]],
   ['token went back: op 2 got token 3, although op 0 had already got 7', [call(2, 'acquire', 6, 3)]],

@@ -57,7 +57,7 @@ export class LeaseChecker implements Checker {
     if (handovers === 0) return checkResult('unknown', 'no lock was acquired twice');
     if (guard === 'token' && !hasTokens)
       return checkResult('unknown', '`guard: token` needs tokens, and acquire returned none');
-    const refused = resources.reduce((sum, resource) => sum + resource.refused, 0);
+    const refused = resources.reduce((sum, resource) => sum + resource.refusedWriteCount, 0);
     const guarded = guard === 'token' ? `; the guard refused ${formatCount(refused, 'late write')}` : '';
     const count = formatCount(handovers, 'handover');
     if (isTimed)

@@ -19,7 +19,7 @@ interface LeaseHolder {
   /** The invocations of `revoke` that have not failed, in order. */
   readonly revokes: Set<Op>;
   /** The first `revoke` that was acknowledged. */
-  revoked?: { readonly invocation: Op; readonly completion: Op };
+  revocation?: { readonly invocation: Op; readonly completion: Op };
 }
 
 export interface Lease extends LeaseHolder {
@@ -30,14 +30,14 @@ export interface Lease extends LeaseHolder {
   /** The part of the time to live that is certain, in ns. */
   readonly ttl: number;
   /** The invocation of the last acknowledged `acquire` or `renew`. */
-  renewed: Op;
+  lastRenewal: Op;
 }
 
 const isGranted = (holder: LeaseHolder): holder is Lease => 'granted' in holder;
 
-export function guaranteedUntil({ renewed, ttl, release, revokes }: Lease): number {
+export function guaranteedUntil({ lastRenewal, ttl, release, revokes }: Lease): number {
   const [revoke] = revokes;
-  return Math.min(renewed.time + ttl, release?.time ?? Infinity, revoke?.time ?? Infinity);
+  return Math.min(lastRenewal.time + ttl, release?.time ?? Infinity, revoke?.time ?? Infinity);
 }
 
 export class LeaseLog {
@@ -54,25 +54,25 @@ export class LeaseLog {
     if (typeof holder !== 'string' || (f === 'acquire' && typeof ttl !== 'number'))
       throw new MalformedOpError(invocation, 'expected { holder, ttl }, with ttl in ms');
     const id = JSON.stringify([key, holder]);
-    const known: LeaseHolder = this.#holders.get(id) ?? { revokes: new Set() };
-    this.#holders.set(id, known);
-    if (f === 'release' && op === invocation) known.release ??= op;
-    if (f === 'revoke' && op === invocation) known.revokes.add(op);
-    if (f === 'revoke' && op.type === 'fail') known.revokes.delete(invocation);
+    const leaseHolder: LeaseHolder = this.#holders.get(id) ?? { revokes: new Set() };
+    this.#holders.set(id, leaseHolder);
+    if (f === 'release' && op === invocation) leaseHolder.release ??= op;
+    if (f === 'revoke' && op === invocation) leaseHolder.revokes.add(op);
+    if (f === 'revoke' && op.type === 'fail') leaseHolder.revokes.delete(invocation);
     if (op.type !== 'ok') return;
-    if (f === 'revoke') known.revoked ??= { invocation, completion: op };
-    if (f === 'renew' && isGranted(known) && invocation.index > known.renewed.index)
-      known.renewed = invocation;
+    if (f === 'revoke') leaseHolder.revocation ??= { invocation, completion: op };
+    if (f === 'renew' && isGranted(leaseHolder) && invocation.index > leaseHolder.lastRenewal.index)
+      leaseHolder.lastRenewal = invocation;
     if (f !== 'acquire') return;
     const lease: Lease = {
       // A name that is used again stands for a new lease.
-      ...(isGranted(known) ? { revokes: new Set<Op>() } : known),
+      ...(isGranted(leaseHolder) ? { revokes: new Set<Op>() } : leaseHolder),
       holder,
       token: typeof op.value === 'number' ? op.value : undefined,
       acquire: invocation,
       granted: op,
       ttl: Number(ttl) * 1e6 * (1 - MAX_CLOCK_DRIFT),
-      renewed: invocation,
+      lastRenewal: invocation,
     };
     this.#holders.set(id, lease);
     if (!this.locks.get(key)?.push(lease)) this.locks.set(key, [lease]);

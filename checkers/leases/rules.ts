@@ -9,20 +9,28 @@ export const hasToken = ({ token }: Lease): boolean => token !== undefined;
  * Tokens must be distinct. Once a token has been returned, no `acquire` or `renew` that is invoked later may succeed with
  * a lower one. These rules do not depend on clocks.
  */
-export function tokenBreaches(all: readonly Lease[]): readonly RuleViolation[] {
+export function tokenBreaches(leases: readonly Lease[]): readonly RuleViolation[] {
   const breaches: RuleViolation[] = [];
   /** Among the leases with the same or a higher token, the lease that was acknowledged first. */
   let first: Lease | undefined;
   let previous: Lease | undefined;
-  for (const lease of all.filter(hasToken).sort((a, b) => b.token! - a.token!)) {
-    const { acquire, token, renewed } = lease;
+  for (const lease of leases.filter(hasToken).sort((a, b) => b.token! - a.token!)) {
+    const { acquire, token, lastRenewal } = lease;
     if (previous !== undefined && previous.token === token) {
-      const what = `op ${previous.acquire.index} and op ${acquire.index} both got token ${token}`;
-      breaches.push({ kind: 'duplicate token', what, ops: [previous.acquire.index, acquire.index] });
+      const description = `op ${previous.acquire.index} and op ${acquire.index} both got token ${token}`;
+      breaches.push({
+        kind: 'duplicate token',
+        what: description,
+        ops: [previous.acquire.index, acquire.index],
+      });
     } else if (first !== undefined && first.granted.index < acquire.index) {
-      const what = `op ${acquire.index} got token ${token}, although op ${first.acquire.index} had already got ${first.token}`;
-      breaches.push({ kind: 'token went back', what, ops: [first.acquire.index, acquire.index] });
-    } else if (first !== undefined && first.granted.index < renewed.index)
+      const description = `op ${acquire.index} got token ${token}, although op ${first.acquire.index} had already got ${first.token}`;
+      breaches.push({
+        kind: 'token went back',
+        what: description,
+        ops: [first.acquire.index, acquire.index],
+      });
+    } else if (first !== undefined && first.granted.index < lastRenewal.index)
       breaches.push(staleRenewal(lease, first));
     if (first === undefined || lease.granted.index < first.granted.index) first = lease;
     previous = lease;
@@ -34,51 +42,52 @@ export function tokenBreaches(all: readonly Lease[]): readonly RuleViolation[] {
  * No lease may hold the lock while an earlier one is certain to last. Tokens give the order. Without tokens, only holders
  * that were sure of their lock for some time have a known order, which is that of their acknowledgements.
  */
-export function earlyGrants(all: readonly Lease[]): readonly RuleViolation[] {
-  const hasTokens = all.every(hasToken);
+export function earlyGrants(leases: readonly Lease[]): readonly RuleViolation[] {
+  const hasTokens = leases.every(hasToken);
   const breaches: RuleViolation[] = [];
   /** Among the earlier leases, the one that is certain to last longest. */
-  let longest: Lease | undefined;
-  for (const lease of hasTokens ? all.toSorted((a, b) => a.token! - b.token!) : all) {
+  let longestLease: Lease | undefined;
+  for (const lease of hasTokens ? leases.toSorted((a, b) => a.token! - b.token!) : leases) {
     const isOrdered = hasTokens || lease.granted.time < guaranteedUntil(lease);
-    if (longest !== undefined && (isOrdered || longest.granted.index < lease.acquire.index)) {
-      const breach = earlyGrant(longest, lease, hasTokens);
+    if (longestLease !== undefined && (isOrdered || longestLease.granted.index < lease.acquire.index)) {
+      const breach = earlyGrant(longestLease, lease, hasTokens);
       if (breach !== undefined) breaches.push(breach);
     }
-    if (isOrdered && (longest === undefined || guaranteedUntil(lease) > guaranteedUntil(longest)))
-      longest = lease;
+    if (isOrdered && (longestLease === undefined || guaranteedUntil(lease) > guaranteedUntil(longestLease)))
+      longestLease = lease;
   }
   return breaches;
 }
 
-function earlyGrant(old: Lease, lease: Lease, hasTokens: boolean): RuleViolation | undefined {
-  const { holder, acquire, granted, revoked } = lease;
-  if (hasTokens && old.token === lease.token) return undefined;
+function earlyGrant(oldLease: Lease, lease: Lease, hasTokens: boolean): RuleViolation | undefined {
+  const { holder, acquire, granted, revocation } = lease;
+  if (hasTokens && oldLease.token === lease.token) return undefined;
   // With tokens, `tokenBreaches` reports a lease that was acquired or renewed after its successor.
-  if (old.renewed.index > granted.index) return hasTokens ? undefined : staleRenewal(old, lease);
+  if (oldLease.lastRenewal.index > granted.index)
+    return hasTokens ? undefined : staleRenewal(oldLease, lease);
   // If only the tokens order the leases, the tokens may be what is wrong.
   const other =
-    old.granted.index < granted.index
-      ? `the earlier lease of ${old.holder}`
-      : `the lease of ${old.holder}, which has a lower token,`;
-  const lasted = `${other} lasted at least until ${seconds(guaranteedUntil(old))} (op ${old.renewed.index})`;
-  const ops = [...new Set([old.acquire.index, old.renewed.index, acquire.index])];
-  if (granted.time < guaranteedUntil(old))
+    oldLease.granted.index < granted.index
+      ? `the earlier lease of ${oldLease.holder}`
+      : `the lease of ${oldLease.holder}, which has a lower token,`;
+  const lasted = `${other} lasted at least until ${seconds(guaranteedUntil(oldLease))} (op ${oldLease.lastRenewal.index})`;
+  const ops = [...new Set([oldLease.acquire.index, oldLease.lastRenewal.index, acquire.index])];
+  if (granted.time < guaranteedUntil(oldLease))
     return { kind: 'two holders', what: `${describeGrant(lease)}, but ${lasted}`, ops };
-  if (revoked === undefined || revoked.completion.time >= guaranteedUntil(old)) return undefined;
-  const gone = `the lease of ${holder} had been revoked by ${seconds(revoked.completion.time)} (op ${revoked.invocation.index})`;
+  if (revocation === undefined || revocation.completion.time >= guaranteedUntil(oldLease)) return undefined;
+  const revocationText = `the lease of ${holder} had been revoked by ${seconds(revocation.completion.time)} (op ${revocation.invocation.index})`;
   return {
     kind: 'lock without a lease',
-    what: `${describeGrant(lease)}, but ${gone}, and ${lasted}`,
-    ops: [...ops, revoked.invocation.index],
+    what: `${describeGrant(lease)}, but ${revocationText}, and ${lasted}`,
+    ops: [...ops, revocation.invocation.index],
   };
 }
 
-function staleRenewal(old: Lease, lease: Lease): RuleViolation {
+function staleRenewal(oldLease: Lease, lease: Lease): RuleViolation {
   return {
     kind: 'stale renewal',
-    what: `${describeGrant(lease)}, but ${old.holder} then renewed its earlier lease (op ${old.renewed.index})`,
-    ops: [old.acquire.index, old.renewed.index, lease.acquire.index],
+    what: `${describeGrant(lease)}, but ${oldLease.holder} then renewed its earlier lease (op ${oldLease.lastRenewal.index})`,
+    ops: [oldLease.acquire.index, oldLease.lastRenewal.index, lease.acquire.index],
   };
 }
 

@@ -143,7 +143,7 @@ function counterexampleDetails(
   model: Model,
 ): CounterexampleDetails {
   const details = operations.map(({ id, outcome, needed, description }): OperationDetails => {
-    const { process, input, output, call, return: returned, invoked, completed, node } = all.find(id);
+    const { process, input, output, call, return: returned, invokedAt, completedAt, node } = all.find(id);
     return {
       invoke: call,
       complete: returned === Infinity ? null : returned,
@@ -161,33 +161,33 @@ function counterexampleDetails(
           ? (model.describeOperation?.(input, output) ?? description)
           : description,
       ),
-      invoked,
-      completed,
+      invoked: invokedAt,
+      completed: completedAt,
       node,
     };
   });
-  const shown = configurations.map((one) => ({ ...one, state: withoutTags(one.state) }));
-  return { operations: details, blocked, configurations: shown, more, minimal, confirmed };
+  const shownConfigurations = configurations.map((one) => ({ ...one, state: withoutTags(one.state) }));
+  return { operations: details, blocked, configurations: shownConfigurations, more, minimal, confirmed };
 }
 
 export function resultSummary({ keys, operations, segmented }: LinearizableDetails): string {
   const { key, verdict, reason, counterexample, unexplained } = keys[0]!;
-  const named = key === '' ? '' : ` on key ${JSON.stringify(key)}`;
+  const keySuffix = key === '' ? '' : ` on key ${JSON.stringify(key)}`;
   switch (verdict) {
     case 'valid':
       return `${formatCount(operations, 'operation')} on ${formatCount(keys.length, 'key')} ${operations === 1 ? 'is' : 'are'} linearizable${segmented ? ' (checked in segments)' : ''}`;
     case 'invalid': {
       const others = keys.filter((other) => other.verdict === 'invalid').length - 1;
-      const more = others > 0 ? `, and ${others} more ${others === 1 ? 'key' : 'keys'}` : '';
+      const moreSuffix = others > 0 ? `, and ${others} more ${others === 1 ? 'key' : 'keys'}` : '';
       if (unexplained !== undefined)
-        return `not linearizable${named}: no valid order allows ${unexplained.description} (op ${unexplained.invoke})${more}`;
-      if (counterexample === undefined) return `not linearizable${named}${more}`;
+        return `not linearizable${keySuffix}: no valid order allows ${unexplained.description} (op ${unexplained.invoke})${moreSuffix}`;
+      if (counterexample === undefined) return `not linearizable${keySuffix}${moreSuffix}`;
       const last = counterexample.operations.find(({ invoke }) => invoke === counterexample.blocked);
-      return `not linearizable${named}: no valid order allows ${last?.description ?? 'an answer'} (op ${counterexample.blocked})${more}`;
+      return `not linearizable${keySuffix}: no valid order allows ${last?.description ?? 'an answer'} (op ${counterexample.blocked})${moreSuffix}`;
     }
     case 'unknown': {
       const { message, explained, completions } = reason!;
-      return `no verdict${named}: ${message.split('\n')[0]}; ${explained} of ${completions} completions explained`;
+      return `no verdict${keySuffix}: ${message.split('\n')[0]}; ${explained} of ${completions} completions explained`;
     }
   }
 }

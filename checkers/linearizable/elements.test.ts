@@ -26,8 +26,10 @@ test('the linearizability check of a set decides 200 concurrent operations on 10
   const answered = (text: string): Op[] =>
     ops(text).map(({ key, ...op }) => (key === undefined ? op : { ...op, value: key === 'true' }));
   expect((await check(answered(lines.join('\n')))).summary).toBe('300 operations on 1 key are linearizable');
-  const wrong = await check(answered([...lines, '3 0 invoke contains 7', '3 0 ok contains true'].join('\n')));
-  expect(wrong.summary).toBe('not linearizable: no valid order allows contains 7 → true (op 600)');
+  const wrongResult = await check(
+    answered([...lines, '3 0 invoke contains 7', '3 0 ok contains true'].join('\n')),
+  );
+  expect(wrongResult.summary).toBe('not linearizable: no valid order allows contains 7 → true (op 600)');
 });
 
 test(
@@ -54,9 +56,12 @@ test(
       });
       const operations = judge(new OperationPairing(model), history).recording.partitions[0]!.operations;
       const { partition: _, ...unsplit } = model;
-      const [whole] = checkOperations(unsplit, operations).partitions;
+      const [unsplitResult] = checkOperations(unsplit, operations).partitions;
       const [key] = (await check(history)).keys;
-      expect([key!.verdict, key!.counterexample?.blocked]).toEqual([whole!.verdict, whole!.blocked]);
+      expect([key!.verdict, key!.counterexample?.blocked]).toEqual([
+        unsplitResult!.verdict,
+        unsplitResult!.blocked,
+      ]);
       if (key!.verdict === 'valid') expect(verifyWitness(model, operations, key!.witness!)).toBeUndefined();
     });
     await fc.assert(agrees, { numRuns: caseCount(1000) });

@@ -45,7 +45,12 @@ test('a valid linearizability result lists every key with a legal order of its o
   expect(verdict).toBe('valid');
   expect(summary).toBe('3 operations on 2 keys are linearizable');
   expect(
-    details.keys.map(({ key, verdict: of, operations, witness }) => ({ key, of, operations, witness })),
+    details.keys.map(({ key, verdict: keyVerdict, operations, witness }) => ({
+      key,
+      of: keyVerdict,
+      operations,
+      witness,
+    })),
   ).toEqual([
     { key: 'x', of: 'valid', operations: 2, witness: [0, 1] },
     { key: 'y', of: 'valid', operations: 1, witness: [] },
@@ -56,7 +61,10 @@ test('an invalid linearizability result has the key and a minimal counterexample
   const { verdict, summary, details } = await check(STALE_READ);
   expect(verdict).toBe('invalid');
   expect(summary).toBe('not linearizable on key "x": no valid order allows get x → "a" (op 5)');
-  expect(details.keys.map(({ key, verdict: of }) => `${key} ${of}`)).toEqual(['x invalid', 'y valid']);
+  expect(details.keys.map(({ key, verdict: keyVerdict }) => `${key} ${keyVerdict}`)).toEqual([
+    'x invalid',
+    'y valid',
+  ]);
   const { counterexample, longest } = details.keys[0]!;
   expect(longest).toEqual([0, 2]);
   expect(counterexample).toEqual({

@@ -54,9 +54,13 @@ export class OnlineLinearizable {
   /** Returns the key counts. The caller supplies `op`. */
   keys(): Omit<OnlineProgress, 'op'> {
     const { keys } = this.#checker.verdict();
-    const of = (verdict: (typeof keys)[number]['verdict']): number =>
+    const countWithVerdict = (verdict: (typeof keys)[number]['verdict']): number =>
       keys.filter((key) => key.verdict === verdict).length;
-    return { keys: keys.length, explained: of('valid'), undecided: of('unknown') };
+    return {
+      keys: keys.length,
+      explained: countWithVerdict('valid'),
+      undecided: countWithVerdict('unknown'),
+    };
   }
 
   #complete(invocation: Op, completion: Op): FoundViolation | undefined {

@@ -104,8 +104,8 @@ describe('pairing', () => {
     for (const op of history) pairing.push(op);
     const operations = pairing.finish();
     expect([0, 2].map((id) => operations.find(id))).toMatchObject([
-      { input: { value: 1 }, invoked: 1e6, completed: 3e6, node: 'n2' },
-      { input: { value: 2 }, invoked: 4e6, completed: null, node: null },
+      { input: { value: 1 }, invokedAt: 1e6, completedAt: 3e6, node: 'n2' },
+      { input: { value: 2 }, invokedAt: 4e6, completedAt: null, node: null },
     ]);
     expect(() => operations.find(1)).toThrow('there is no operation 1');
   });

@@ -33,8 +33,8 @@ export type Outcome =
   | { readonly kind: 'none' };
 
 const NO_OUTPUT: Outcome = { kind: 'known', output: {} };
-const MATCHED: Outcome = { kind: 'known', output: { ok: true } };
-const MISMATCHED: Outcome = { kind: 'known', output: { ok: false } };
+const CAS_MATCH_OUTCOME: Outcome = { kind: 'known', output: { ok: true } };
+const CAS_MISMATCH_OUTCOME: Outcome = { kind: 'known', output: { ok: false } };
 const UNKNOWN_OUTCOME: Outcome = { kind: 'unknown' };
 const NO_EFFECT: Outcome = { kind: 'none' };
 
@@ -61,8 +61,9 @@ export class OperationReader implements InputReader {
 
   outcomeOf(invocation: Op, { type, f, value, error }: Op): Outcome {
     if (type === 'info') return UNKNOWN_OUTCOME;
-    if (type === 'fail') return f === 'cas' && error === CAS_MISMATCH_ERROR ? MISMATCHED : NO_EFFECT;
-    if (f === 'cas') return MATCHED;
+    if (type === 'fail')
+      return f === 'cas' && error === CAS_MISMATCH_ERROR ? CAS_MISMATCH_OUTCOME : NO_EFFECT;
+    if (f === 'cas') return CAS_MATCH_OUTCOME;
     if (this.#nullReads === 'unknown' && (value ?? null) === null && this.#isReadOnly(invocation))
       return NO_EFFECT;
     if (value === undefined) return NO_OUTPUT;
@@ -113,7 +114,7 @@ export class OperationPairing {
 
   /** Returns the operations in completion order. Pending ones get an unknown outcome. Call once, at the end. */
   finish(): RecordedOperations {
-    for (const invocation of this.#pairing.open()) this.#addUnknown(invocation, undefined);
+    for (const invocation of this.#pairing.pendingInvocations()) this.#addUnknown(invocation, undefined);
     return this.#operations;
   }
 

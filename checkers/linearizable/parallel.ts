@@ -24,12 +24,12 @@ import { composeVerdicts } from '../types.ts';
 const FIRST_TRY_MS = 1000;
 const FIRST_TRY_MS_PER_OPERATION = 0.01;
 const FIRST_TRY_MS_PER_KEY = 0.2;
-const DEFAULT_MEMORY = 2 ** 30;
-const OPERATIONS_MEMORY = 512 * 2 ** 20;
+const DEFAULT_MEMORY_BYTES = 2 ** 30;
+const OPERATIONS_MEMORY_BYTES = 512 * 2 ** 20;
 /** The ratio of a search's real memory use, including garbage, to the amount that the search counts. */
 const MEMORY_FACTOR = 2.5;
 /** Under a limit for the whole process, each thread needs at least this much search memory to be worth its own heap. */
-const THREAD_MEMORY = 512 * 2 ** 20;
+const THREAD_MEMORY_BYTES = 512 * 2 ** 20;
 /** After a deadline, threads get this long to answer. Their keys then keep the result of the first attempt. */
 const THREAD_GRACE_MS = 100;
 /** Small keys are batched into about this many messages per thread. */
@@ -76,10 +76,10 @@ export async function checkInParallel<S, I, O>(
   const timeout = timeLeft(allowed, deadline);
   const spare = spareMemory === undefined ? Infinity : spareMemory() / MEMORY_FACTOR;
   const memoryFor = (searches: number): number =>
-    Math.min(options.memory ?? DEFAULT_MEMORY, spare / searches);
+    Math.min(options.memory ?? DEFAULT_MEMORY_BYTES, spare / searches);
   const { model, partitions } = recording;
   const keys = partitions.length;
-  const threaded = startThreads && modelNamed(model.name) !== undefined && spare >= 2 * THREAD_MEMORY;
+  const threaded = startThreads && modelNamed(model.name) !== undefined && spare >= 2 * THREAD_MEMORY_BYTES;
   const firstTry = threaded
     ? (tryFor ?? FIRST_TRY_MS + FIRST_TRY_MS_PER_OPERATION * recording.length + FIRST_TRY_MS_PER_KEY * keys)
     : timeout;
@@ -93,13 +93,13 @@ export async function checkInParallel<S, I, O>(
   const results = [...first.partitions];
   const open = [...results.keys()].filter((key) => needsMoreTime(results[key]!, options));
   if (threaded && open.length > 0 && firstTry < timeout) {
-    const threads = Math.min(availableParallelism(), open.length, Math.floor(spare / THREAD_MEMORY));
+    const threads = Math.min(availableParallelism(), open.length, Math.floor(spare / THREAD_MEMORY_BYTES));
     const memory = memoryFor(threads);
     const groups = groupKeys(open, results, threads * GROUPS_PER_THREAD);
     let undecided = open.length;
-    const tell = (): void => onProgress?.(keys - undecided, keys);
+    const reportProgress = (): void => onProgress?.(keys - undecided, keys);
     // The checker counts about half of the memory that it really uses, and the operations need extra space.
-    const pool = startThreads(threads, 2 * memory + OPERATIONS_MEMORY);
+    const pool = startThreads(threads, 2 * memory + OPERATIONS_MEMORY_BYTES);
     // A thread counts its time from its own start, which can be late on a busy machine.
     let timer: NodeJS.Timeout | undefined;
     const overdue = new Promise<undefined>((resolve) => {
@@ -130,10 +130,10 @@ export async function checkInParallel<S, I, O>(
           if (isAgain && isTimeLeft) groups.push([key]);
           else undecided--;
         });
-        tell();
+        reportProgress();
       }
     };
-    tell();
+    reportProgress();
     try {
       await Promise.all(Array.from({ length: threads }, thread));
     } finally {
@@ -154,20 +154,23 @@ function threadOptionsOf(
   { memory, witness, counterexample, longest, algorithm }: CheckOptions,
   timeout: number,
 ): PartitionTask['options'] {
-  const asked = { memory, witness, counterexample, longest, algorithm };
-  return { timeout, ...Object.fromEntries(Object.entries(asked).filter(([, value]) => value !== undefined)) };
+  const checkOptions = { memory, witness, counterexample, longest, algorithm };
+  return {
+    timeout,
+    ...Object.fromEntries(Object.entries(checkOptions).filter(([, value]) => value !== undefined)),
+  };
 }
 
 /** Splits keys into about `count` groups with similar operation counts, largest keys first. */
 function groupKeys(keys: readonly number[], results: readonly CheckedPartition[], count: number): number[][] {
   const sizeOf = (key: number): number => results[key]!.operations;
-  const most = keys.reduce((sum, key) => sum + sizeOf(key), 0) / count;
+  const maxGroupSize = keys.reduce((sum, key) => sum + sizeOf(key), 0) / count;
   const groups: number[][] = [];
   let room = 0;
   for (const key of keys.toSorted((a, b) => sizeOf(b) - sizeOf(a))) {
     if (room <= 0) {
       groups.push([]);
-      room = most;
+      room = maxGroupSize;
     }
     groups.at(-1)!.push(key);
     room -= sizeOf(key);

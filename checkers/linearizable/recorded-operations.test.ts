@@ -41,10 +41,10 @@ function buildOperation(
   i: number,
 ): TestOperation {
   const common = { process, f, ...(key !== undefined && { key }) };
-  const asked = { ...common, ...(value !== undefined && { value }) };
+  const request = { ...common, ...(value !== undefined && { value }) };
   const type = output === undefined ? 'info' : 'ok';
   return {
-    invocation: { ...asked, index: 2 * i, time: 10 * i, type: 'invoke' },
+    invocation: { ...request, index: 2 * i, time: 10 * i, type: 'invoke' },
     completion:
       output === undefined && isOpen
         ? undefined
@@ -81,14 +81,14 @@ test.each([kv(), ownedMutex()] as Model<unknown, Input, Output>[])(
         const label = (i: number): string => all[i]!.invocation.key ?? '';
         const { partitions } = operations.recording;
         expect(partitions.map(({ label }) => label)).toEqual([...new Set(all.map((_, i) => label(i)))]);
-        for (const { label: key, operations: some } of partitions)
-          expect(some).toEqual(expected.filter((_, i) => label(i) === key));
+        for (const { label: key, operations: candidates } of partitions)
+          expect(candidates).toEqual(expected.filter((_, i) => label(i) === key));
 
         const { invocation, completion } = all.at(-1)!;
         expect(operations.find(invocation.index)).toEqual({
           ...expected.at(-1),
-          invoked: invocation.time,
-          completed: completion?.time ?? null,
+          invokedAt: invocation.time,
+          completedAt: completion?.time ?? null,
           node: completion?.node ?? null,
         });
       }),

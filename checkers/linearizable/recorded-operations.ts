@@ -31,11 +31,11 @@ export interface RequestFields {
 
 export interface OperationTiming {
   /** The invocation time in ns. */
-  readonly invoked: number;
+  readonly invokedAt: number;
   /**
    * The completion time in ns. For an unknown outcome, the time at which the client gave up, or null if it never did.
    */
-  readonly completed: number | null;
+  readonly completedAt: number | null;
   readonly node: string | null;
 }
 
@@ -95,7 +95,7 @@ class Chunk {
 export interface InputReader {
   /** Whether inputs include the process. */
   readonly needsProcess: boolean;
-  inputOf(asked: RequestFields): Input;
+  inputOf(request: RequestFields): Input;
 }
 
 /** Interns recurring strings as numbers. */
@@ -156,9 +156,9 @@ export class RecordedOperations {
     floats[float + INVOKED_COLUMN] = invocation.time;
     floats[float + COMPLETED_COLUMN] = completion?.time ?? NaN;
     const int = INTS_PER_ROW * at;
-    const of = this.#functions.getOrCreate(f);
+    const functionNumber = this.#functions.getOrCreate(f);
     const partition = this.recording.partitionNamed(key ?? '');
-    ints[int + FUNCTION_COLUMN] = of;
+    ints[int + FUNCTION_COLUMN] = functionNumber;
     ints[int + KEY_COLUMN] = key === undefined ? NO_KEY : partition;
     ints[int + NODE_COLUMN] = this.#nodes.intern(completion?.node ?? invocation.node);
     ints[int + OUTPUT_COLUMN] = outputCode(output);
@@ -189,9 +189,9 @@ export class RecordedOperations {
     };
   }
 
-  #buildInput(of: number, on: number, value: Json | undefined, process: number): Input {
+  #buildInput(functionNumber: number, on: number, value: Json | undefined, process: number): Input {
     const key = on === NO_KEY ? undefined : this.recording.labelOf(on);
-    return this.#reader.inputOf({ f: this.#functionNames[of]!, key, value, process });
+    return this.#reader.inputOf({ f: this.#functionNames[functionNumber]!, key, value, process });
   }
 
   /** Returns the operation whose invocation has the index `id`. Takes linear time. */
@@ -203,8 +203,8 @@ export class RecordedOperations {
       const completed = floats[FLOATS_PER_ROW * at + COMPLETED_COLUMN]!;
       return {
         ...this.at(i),
-        invoked: floats[FLOATS_PER_ROW * at + INVOKED_COLUMN]!,
-        completed: Number.isNaN(completed) ? null : completed,
+        invokedAt: floats[FLOATS_PER_ROW * at + INVOKED_COLUMN]!,
+        completedAt: Number.isNaN(completed) ? null : completed,
         node: this.#nodes.texts[ints[INTS_PER_ROW * at + NODE_COLUMN]!] ?? null,
       };
     }

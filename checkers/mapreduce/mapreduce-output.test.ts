@@ -149,10 +149,14 @@ describe('one change to a valid history is reported as a violation', () => {
   });
 
   test("a wrong read of a MapReduce job's output is invalid, although later reads are correct", () => {
-    const wrong = result([PART_0, changedPart(PART_1, { text: 'b\t2\n' })]);
+    const wrongResult = result([PART_0, changedPart(PART_1, { text: 'b\t2\n' })]);
     const [run, answered, ...rest] = validHistory();
-    const look = history([2, 'invoke', 'output'], [2, 'ok', 'output', wrong]);
-    const ops = [run!, answered!, ...look, ...rest].map((op, index) => ({ ...op, index, time: index }));
+    const outputHistory = history([2, 'invoke', 'output'], [2, 'ok', 'output', wrongResult]);
+    const ops = [run!, answered!, ...outputHistory, ...rest].map((op, index) => ({
+      ...op,
+      index,
+      time: index,
+    }));
     expect(verdictOf(ops)).toMatchObject({ verdict: 'invalid' });
   });
 });
@@ -264,8 +268,8 @@ describe('inconclusive histories', () => {
   test('a MapReduce history in which two jobs have the same ID gives unknown', () => {
     const ops = validHistory();
     const other = history([3, 'invoke', 'run', { kind: 'grep' }], [3, 'fail', 'run', { kind: 'grep' }]);
-    const both = [...other, ...ops].map((op, index) => ({ ...op, index, time: index }));
-    expect(verdictOf(both)).toMatchObject({
+    const combinedHistory = [...other, ...ops].map((op, index) => ({ ...op, index, time: index }));
+    expect(verdictOf(combinedHistory)).toMatchObject({
       verdict: 'unknown',
       summary: expect.stringContaining('several jobs were submitted') as string,
     });

@@ -37,8 +37,8 @@ interface JobResponse {
   readonly answeredBy: 'run' | 'output';
   /** Null if there is no such job. */
   readonly result: Result | null;
-  readonly invoked: number;
-  readonly completed: number;
+  readonly invocationIndex: number;
+  readonly completionIndex: number;
 }
 
 class JobJudge implements ObjectJudge<MapReduceDetails> {
@@ -51,14 +51,14 @@ class JobJudge implements ObjectJudge<MapReduceDetails> {
   #refusedCount = 0;
   #runs = 0;
 
-  invoked({ f, index, value }: Op): void {
+  onInvocation({ f, index, value }: Op): void {
     if (f === 'output' || f === 'sequential') return;
     this.#runs++;
     this.#firstRun = Math.min(this.#firstRun, index);
     this.#submittedJobs.set(JSON.stringify(value), value ?? null);
   }
 
-  completed(invocation: Op, completion: Op): void {
+  onCompletion(invocation: Op, completion: Op): void {
     const { f } = invocation;
     if (completion.type === 'fail' && f !== 'output' && f !== 'sequential') this.#refusedCount++;
     if (completion.type !== 'ok') return;
@@ -69,8 +69,13 @@ class JobJudge implements ObjectJudge<MapReduceDetails> {
       if (result !== null) this.#expectedResults.set(JSON.stringify(invocation.value), result);
       return;
     }
-    const by = f === 'output' ? 'output' : 'run';
-    this.#responses.push({ answeredBy: by, result, invoked: invocation.index, completed: completion.index });
+    const answeredBy = f === 'output' ? 'output' : 'run';
+    this.#responses.push({
+      answeredBy,
+      result,
+      invocationIndex: invocation.index,
+      completionIndex: completion.index,
+    });
   }
 
   finish(finalReads: number | undefined): Judgement<MapReduceDetails> {
@@ -98,10 +103,12 @@ class JobJudge implements ObjectJudge<MapReduceDetails> {
       details,
     });
     if (this.#submittedJobs.size > 1) return unknown('several jobs were submitted with one ID');
-    const unproven = [...this.#submittedJobs.keys()].some((asked) => !this.#expectedResults.has(asked));
+    const unproven = [...this.#submittedJobs.keys()].some(
+      (submittedJob) => !this.#expectedResults.has(submittedJob),
+    );
     if (unproven && results.length > 0) return unknown('the result of the sequential run is unknown');
     const wasRead = this.#responses.some(
-      ({ answeredBy, invoked }) => answeredBy === 'output' && invoked > (finalReads ?? 0),
+      ({ answeredBy, invocationIndex }) => answeredBy === 'output' && invocationIndex > (finalReads ?? 0),
     );
     if (details.runs > 0 && !wasRead) return unknown('the output was not read after the last run');
     if (results.length === 0) return { verdict: 'valid', summary: 'never completed', details };
@@ -112,36 +119,41 @@ class JobJudge implements ObjectJudge<MapReduceDetails> {
   /** Finds outputs of a job that was not yet submitted, or whose submissions all definitely failed. */
   #findUnsubmittedOutputs(): MapReduceDetails['violations'] {
     const isRefused = this.#refusedCount === this.#runs;
-    return this.#responses.flatMap(({ answeredBy, result, completed }) => {
-      if (answeredBy === 'run' || result === null || (completed > this.#firstRun && !isRefused)) return [];
-      const what =
-        completed > this.#firstRun
+    return this.#responses.flatMap(({ answeredBy, result, completionIndex }) => {
+      if (answeredBy === 'run' || result === null || (completionIndex > this.#firstRun && !isRefused))
+        return [];
+      const description =
+        completionIndex > this.#firstRun
           ? 'has an output, although every submission was rejected'
           : 'had an output before it was submitted';
-      return [{ what, ops: [completed] }];
+      return [{ what: description, ops: [completionIndex] }];
     });
   }
 
   /** Finds reads that miss a job after it had completed. */
   #findLostOutputs(): MapReduceDetails['violations'] {
-    const over = this.#responses.find(({ result }) => result !== null);
-    if (over === undefined) return [];
-    return this.#responses.flatMap(({ result, invoked, completed }) => {
-      if (result !== null || invoked < over.completed) return [];
-      return [{ what: 'is missing after it completed', ops: [over.completed, completed] }];
+    const firstWithResult = this.#responses.find(({ result }) => result !== null);
+    if (firstWithResult === undefined) return [];
+    return this.#responses.flatMap(({ result, invocationIndex, completionIndex }) => {
+      if (result !== null || invocationIndex < firstWithResult.completionIndex) return [];
+      return [
+        { what: 'is missing after it completed', ops: [firstWithResult.completionIndex, completionIndex] },
+      ];
     });
   }
 
   #findWrongResults(): MapReduceDetails['violations'] {
-    const [expected] = [...this.#submittedJobs.keys()].map((asked) => this.#expectedResults.get(asked));
+    const [expected] = [...this.#submittedJobs.keys()].map((job) => this.#expectedResults.get(job));
     if (expected === undefined || this.#submittedJobs.size > 1) return [];
     // Report outputs first, because they include the text and give a better message.
-    const said = [...this.#responses].sort(
+    const responses = [...this.#responses].sort(
       (a, b) => Number(a.answeredBy === 'run') - Number(b.answeredBy === 'run'),
     );
-    return said.flatMap(({ answeredBy, result, completed }) => {
-      const what = result === null ? undefined : describeDifference(result, expected);
-      return what === undefined ? [] : [{ what: `${answeredBy}: ${what}`, ops: [completed] }];
+    return responses.flatMap(({ answeredBy, result, completionIndex }) => {
+      const description = result === null ? undefined : describeDifference(result, expected);
+      return description === undefined
+        ? []
+        : [{ what: `${answeredBy}: ${description}`, ops: [completionIndex] }];
     });
   }
 }

@@ -26,22 +26,22 @@ export function parseResult(json: Json | undefined): Result | undefined {
   if (typeof failed === 'string') return { kind: 'failed', why: failed };
   if (!Array.isArray(list) || !isObject(counters)) return undefined;
   const parts = list.map((part: Json) => parsePart(part));
-  const [lines, pairs, keys, out] = COUNTER_NAMES.map((name) => counters[name]);
+  const [lines, pairs, keys, outputCount] = COUNTER_NAMES.map((name) => counters[name]);
   if (!parts.every((part) => part !== undefined)) return undefined;
-  if (!isNumber(lines) || !isNumber(pairs) || !isNumber(keys) || !isNumber(out)) return undefined;
-  return { kind: 'output', parts, counters: { lines, pairs, keys, out } };
+  if (!isNumber(lines) || !isNumber(pairs) || !isNumber(keys) || !isNumber(outputCount)) return undefined;
+  return { kind: 'output', parts, counters: { lines, pairs, keys, out: outputCount } };
 }
 
-/** Describes how `found` differs from the sequential result, or returns undefined if they match. */
-export function describeDifference(found: Result, sequential: Result): string | undefined {
+/** Describes how `result` differs from the sequential result, or returns undefined if they match. */
+export function describeDifference(result: Result, sequential: Result): string | undefined {
   if (sequential.kind === 'failed') {
-    return found.kind === 'failed' ? undefined : `has an output, though the job fails: ${sequential.why}`;
+    return result.kind === 'failed' ? undefined : `has an output, though the job fails: ${sequential.why}`;
   }
-  if (found.kind === 'failed') return `failed, though the sequential run does not: ${found.why}`;
+  if (result.kind === 'failed') return `failed, though the sequential run does not: ${result.why}`;
   return (
-    partitionDifference(found, sequential) ??
-    textDifference(found, sequential) ??
-    counterDifference(found, sequential)
+    partitionDifference(result, sequential) ??
+    textDifference(result, sequential) ??
+    counterDifference(result, sequential)
   );
 }
 
@@ -73,8 +73,11 @@ function counterDifference(
   { counters }: OutputResult,
   { counters: expected }: OutputResult,
 ): string | undefined {
-  const wrong = COUNTER_NAMES.find((name) => counters[name] !== expected[name]);
-  return wrong && `counted ${counters[wrong]} ${wrong}, the sequential run ${expected[wrong]}`;
+  const wrongCounter = COUNTER_NAMES.find((name) => counters[name] !== expected[name]);
+  return (
+    wrongCounter &&
+    `counted ${counters[wrongCounter]} ${wrongCounter}, the sequential run ${expected[wrongCounter]}`
+  );
 }
 
 /** Describes the first line on which two strings differ. */

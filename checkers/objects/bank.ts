@@ -46,11 +46,11 @@ class BankJudge implements ObjectJudge<BankDetails> {
     this.#total = total;
   }
 
-  invoked(): void {
+  onInvocation(): void {
     // Only completions are checked.
   }
 
-  completed(invocation: Op, completion: Op): void {
+  onCompletion(invocation: Op, completion: Op): void {
     if (completion.type !== 'ok') return;
     if (invocation.f === 'transfer') {
       this.#transfers++;

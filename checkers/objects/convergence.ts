@@ -57,13 +57,13 @@ export class ConvergenceChecker implements Checker {
     const { verdict, summary, details } = this.#setChecker.finish();
     const found = (details as ObjectsDetails<SetFullDetails> | null)?.objects[0]?.details;
     if (found == null) return { checker: 'everywhere', verdict, summary, details: null };
-    const { reads, isSettled, isComplete, note } = this.#finalReads.finish();
+    const { reads, isSettled, isComplete, summarySuffix } = this.#finalReads.finish();
     for (const { reader, completion } of reads)
       if (isList(completion.value)) this.#read(reader, completion.value);
     const missing = this.#findLostElements();
     const lost = isSettled ? missing : [];
     const nodes = [...this.#finalElements.keys()].sort();
-    const everywhere: ConvergenceDetails = {
+    const convergenceDetails: ConvergenceDetails = {
       nodes,
       acknowledged: found.acknowledged,
       lost: toTruncatedList(lost, (element) => element),
@@ -74,14 +74,14 @@ export class ConvergenceChecker implements Checker {
       checker: 'everywhere',
       verdict,
       summary,
-      details: everywhere,
+      details: convergenceDetails,
     });
-    const strange = (['phantom', 'early', 'refused'] as const).filter((kind) => found[kind].count > 0);
+    const anomalyKinds = (['phantom', 'early', 'refused'] as const).filter((kind) => found[kind].count > 0);
     const problems = [
       ...(lost.length > 0
-        ? [{ kind: 'lost element', summary: lostText(lost, this.#knownElements.size) + note }]
+        ? [{ kind: 'lost element', summary: lostText(lost, this.#knownElements.size) + summarySuffix }]
         : []),
-      ...strange.map((kind) => {
+      ...anomalyKinds.map((kind) => {
         const { count, first } = found[kind];
         const { element } = first[0]!;
         const summary = `${formatCount(count, `${KIND_LABELS[kind]} element`)}, such as ${formatValue(element)}`;
@@ -89,7 +89,7 @@ export class ConvergenceChecker implements Checker {
       }),
     ];
     if (problems.length > 0)
-      return { checker: 'everywhere', ...invalidResultFields(problems, '; '), details: everywhere };
+      return { checker: 'everywhere', ...invalidResultFields(problems, '; '), details: convergenceDetails };
     if (nodes.length === 0 || !isComplete || missing.length > 0) {
       // Without final reads, only `set-full` can prove a loss.
       const [dropped] = found.lost.first;
@@ -107,7 +107,10 @@ export class ConvergenceChecker implements Checker {
       return result(found.stable === 0 ? 'unknown' : 'valid', stabilitySummary(found));
     }
     if (this.#knownElements.size === 0) return result('unknown', 'nothing was added');
-    return result('valid', convergedText(this.#knownElements.size, nodes.length, found.stableLatency) + note);
+    return result(
+      'valid',
+      convergedText(this.#knownElements.size, nodes.length, found.stableLatency) + summarySuffix,
+    );
   }
 
   #add({ process, type, value, index, time, node }: Op): void {
@@ -122,8 +125,8 @@ export class ConvergenceChecker implements Checker {
   }
 
   #read(node: string, elements: readonly Json[]): void {
-    const there = new Set(elements.map(identityKey));
-    this.#finalElements.set(node, there);
+    const presentElements = new Set(elements.map(identityKey));
+    this.#finalElements.set(node, presentElements);
     for (const element of elements) {
       const id = identityKey(element);
       if (!this.#knownElements.has(id))
@@ -132,26 +135,28 @@ export class ConvergenceChecker implements Checker {
   }
 
   #findLostElements(): readonly LostElement[] {
-    return [...this.#knownElements].flatMap(([id, known]) => {
-      const missing = [...this.#finalElements].flatMap(([node, there]) => (there.has(id) ? [] : [node]));
-      return missing.length === 0 ? [] : [{ ...known, missing: missing.sort() }];
+    return [...this.#knownElements].flatMap(([id, knownElement]) => {
+      const missing = [...this.#finalElements].flatMap(([node, presentElements]) =>
+        presentElements.has(id) ? [] : [node],
+      );
+      return missing.length === 0 ? [] : [{ ...knownElement, missing: missing.sort() }];
     });
   }
 }
 
 const KIND_LABELS = { phantom: 'never added', early: 'not yet added', refused: 'refused' } as const;
 
-function lostText(lost: readonly LostElement[], known: number): string {
+function lostText(lost: readonly LostElement[], elementCount: number): string {
   const { element, missing } = lost[0]!;
-  return `${lost.length} of ${formatCount(known, 'element')} lost: ${formatValue(element)} never reached ${missing.join(', ')}${lost.length > 1 ? ', …' : ''}`;
+  return `${lost.length} of ${formatCount(elementCount, 'element')} lost: ${formatValue(element)} never reached ${missing.join(', ')}${lost.length > 1 ? ', …' : ''}`;
 }
 
-function convergedText(known: number, nodes: number, latency: Quantiles | null): string {
-  const how =
+function convergedText(elementCount: number, nodes: number, latency: Quantiles | null): string {
+  const latencyText =
     latency === null
       ? ''
       : `; propagation took ${formatMs(latency.p50)} (median), at most ${formatMs(latency.max)}`;
-  return `${formatCount(known, 'element')} reached ${nodes === 1 ? 'the only node' : `all ${nodes} nodes`}${how}`;
+  return `${formatCount(elementCount, 'element')} reached ${nodes === 1 ? 'the only node' : `all ${nodes} nodes`}${latencyText}`;
 }
 
 function formatMs(value: number): string {

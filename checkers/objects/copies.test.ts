@@ -72,17 +72,17 @@ describe('a replicated counter', () => {
           sums.add(delta, isSure ? 'ok' : 'info');
           all = all.flatMap((one) => (isSure ? [one + delta] : [one, one + delta]));
         }
-        expect(sums.has(sum)).toBe(all.includes(sum));
-        expect([sums.least, sums.greatest]).toEqual([Math.min(...all), Math.max(...all)]);
+        expect(sums.includes(sum)).toBe(all.includes(sum));
+        expect([sums.min, sums.max]).toEqual([Math.min(...all), Math.max(...all)]);
       }),
     );
   });
 });
 
 test('the echo check requires each response to equal its request', () => {
-  const said = (answer: string) => ops(`0 0 invoke echo "a"\n1 0 ok echo ${answer} @n1`);
-  expect(judge(echo(), said('"a"')).verdict).toBe('valid');
-  expect(judge(echo(), said('"b"'))).toMatchObject({
+  const echoHistory = (answer: string) => ops(`0 0 invoke echo "a"\n1 0 ok echo ${answer} @n1`);
+  expect(judge(echo(), echoHistory('"a"')).verdict).toBe('valid');
+  expect(judge(echo(), echoHistory('"b"'))).toMatchObject({
     verdict: 'invalid',
     summary: '1 of 1 answer did not match the request: n1 answered "a" with "b" (op 1)',
   });

@@ -17,7 +17,7 @@ const DECREMENT_DURING_READ = `0 0 invoke add 5
 
 const cases: readonly [name: string, history: string, verdict: string, summary: RegExp][] = [
   [
-    'valid: the sum of what succeeded',
+    'valid: a read returns the sum of the successful adds',
     `0 0 invoke add 2
      1 0 ok     add
      2 0 invoke read
@@ -26,7 +26,7 @@ const cases: readonly [name: string, history: string, verdict: string, summary: 
     /1 read within bounds/,
   ],
   [
-    'invalid: less than what succeeded',
+    'invalid: a read returns less than the sum of the successful adds',
     `0 0 invoke add 2
      1 0 ok     add
      2 0 invoke read
@@ -35,7 +35,7 @@ const cases: readonly [name: string, history: string, verdict: string, summary: 
     /op 3 read 0, but the counter was between 2 and 2/,
   ],
   [
-    'valid: an add under way, seen',
+    'valid: a read includes a concurrent add',
     `0 0 invoke add 2
      1 1 invoke read
      2 1 ok     read 2
@@ -44,7 +44,7 @@ const cases: readonly [name: string, history: string, verdict: string, summary: 
     /1 read/,
   ],
   [
-    'valid: an add under way, not seen',
+    'valid: a read omits a concurrent add',
     `0 1 invoke read
      1 0 invoke add 2
      2 0 ok     add
@@ -98,8 +98,18 @@ const cases: readonly [name: string, history: string, verdict: string, summary: 
     'invalid',
     /between -2 and -2/,
   ],
-  ['valid: before the decrement', `${DECREMENT_DURING_READ} 5`, 'valid', /1 read/],
-  ['valid: before both', `${DECREMENT_DURING_READ} 0`, 'valid', /1 read/],
+  [
+    'valid: a read takes effect before a concurrent decrement',
+    `${DECREMENT_DURING_READ} 5`,
+    'valid',
+    /1 read/,
+  ],
+  [
+    'valid: a read takes effect before a concurrent increment and decrement',
+    `${DECREMENT_DURING_READ} 0`,
+    'valid',
+    /1 read/,
+  ],
   [
     'invalid: the decrement without the increment before it',
     `${DECREMENT_DURING_READ} -3`,
@@ -107,7 +117,7 @@ const cases: readonly [name: string, history: string, verdict: string, summary: 
     /between 0 and 5/,
   ],
   [
-    'invalid: two such reads',
+    'invalid: two reads are out of bounds',
     `0 0 invoke read
      1 0 ok     read 1
      2 0 invoke read
@@ -115,9 +125,9 @@ const cases: readonly [name: string, history: string, verdict: string, summary: 
     'invalid',
     /op 1 read 1, .* and 1 more such read$/,
   ],
-  ['unknown: never read', '0 0 invoke add 1', 'unknown', /never read/],
+  ['unknown: the counter is never read', '0 0 invoke add 1', 'unknown', /never read/],
   [
-    'unknown: not a number',
+    'unknown: a value is not a number',
     `0 0 invoke read
      1 0 ok     read "1"`,
     'unknown',
@@ -179,10 +189,10 @@ function histories(answers: fc.Arbitrary<number | undefined>): fc.Arbitrary<Op[]
 }
 
 function isLinearizableCounter(history: readonly Op[]): boolean {
-  const same = (a: Json, b: Json): boolean => a === b;
+  const areEqual = (a: Json, b: Json): boolean => a === b;
   return hasOrder(
     0,
-    toStepFunction(applyToCounter, same),
+    toStepFunction(applyToCounter, areEqual),
     operationsOf(history, ['read']),
     precedesInRealTime,
   );
@@ -227,9 +237,9 @@ describe('properties of counter', () => {
         fc.pre(reads.length > 0);
         const { index, process } = reads[pick % reads.length]!;
         const invoked = history.findLast((op) => op.process === process && op.index < index)!.index;
-        const alone = withOneRead(history, process, invoked);
+        const singleReadHistory = withOneRead(history, process, invoked);
         const answering = (value: number): Op[] =>
-          alone.map((op) => (op.index === index ? { ...op, value } : op));
+          singleReadHistory.map((op) => (op.index === index ? { ...op, value } : op));
         const explained: number[] = [];
         for (let value = -64; value <= 64; value++) {
           if (isLinearizableCounter(answering(value))) explained.push(value);

@@ -61,7 +61,7 @@ interface AddEvent {
 
 interface ReadEvent {
   readonly kind: 'read';
-  readonly invoked: number;
+  readonly invocationIndex: number;
   /** The read's completion index and result, or undefined unless the read succeeded. */
   answer: { readonly completed: number; readonly value: number } | undefined;
 }
@@ -73,37 +73,37 @@ interface Event {
 }
 
 class CounterJudge implements ObjectJudge<CounterDetails> {
-  readonly #initial: number;
+  readonly #initialValue: number;
   readonly #pendingByProcess = new Map<ProcessId, AddEvent | ReadEvent>();
   /** The events, in history order. Bounds are computed at the end, because an add's failure is known only later. */
   readonly #events: Event[] = [];
 
   constructor({ initial = 0 }: CounterOptions) {
-    this.#initial = initial;
+    this.#initialValue = initial;
   }
 
-  invoked(invocation: Op): void {
-    const of: AddEvent | ReadEvent =
+  onInvocation(invocation: Op): void {
+    const operationEvent: AddEvent | ReadEvent =
       invocation.f === 'add'
         ? { kind: 'add', delta: integerValueOf(invocation), outcome: 'open' }
-        : { kind: 'read', invoked: invocation.index, answer: undefined };
-    this.#pendingByProcess.set(invocation.process, of);
-    this.#events.push({ end: 'begins', operation: of });
+        : { kind: 'read', invocationIndex: invocation.index, answer: undefined };
+    this.#pendingByProcess.set(invocation.process, operationEvent);
+    this.#events.push({ end: 'begins', operation: operationEvent });
   }
 
-  completed({ process }: Op, completion: Op): void {
-    const of = this.#pendingByProcess.get(process);
+  onCompletion({ process }: Op, completion: Op): void {
+    const operationEvent = this.#pendingByProcess.get(process);
     this.#pendingByProcess.delete(process);
-    if (!of || completion.type === 'info') return;
-    if (of.kind === 'add') of.outcome = completion.type === 'ok' ? 'ok' : 'fail';
+    if (!operationEvent || completion.type === 'info') return;
+    if (operationEvent.kind === 'add') operationEvent.outcome = completion.type === 'ok' ? 'ok' : 'fail';
     else if (completion.type === 'ok') {
-      of.answer = { completed: completion.index, value: integerValueOf(completion) };
+      operationEvent.answer = { completed: completion.index, value: integerValueOf(completion) };
     }
-    if (completion.type === 'ok') this.#events.push({ end: 'ends', operation: of });
+    if (completion.type === 'ok') this.#events.push({ end: 'ends', operation: operationEvent });
   }
 
   finish(): Judgement<CounterDetails> {
-    const bounds = new CounterBounds(this.#initial);
+    const bounds = new CounterBounds(this.#initialValue);
     const errors: ReadBounds[] = [];
     let [adds, reads] = [0, 0];
     for (const { end, operation } of this.#events) {
@@ -114,7 +114,11 @@ class CounterJudge implements ObjectJudge<CounterDetails> {
         if (operation.answer) bounds.beginRead(operation);
       } else if (operation.answer) {
         reads++;
-        const read = { invoked: operation.invoked, ...operation.answer, ...bounds.endRead(operation) };
+        const read = {
+          invoked: operation.invocationIndex,
+          ...operation.answer,
+          ...bounds.endRead(operation),
+        };
         if (read.value < read.lower || read.value > read.upper) errors.push(read);
       }
     }
@@ -125,7 +129,7 @@ class CounterJudge implements ObjectJudge<CounterDetails> {
       errors: toTruncatedList(errors, (error) => error),
       final: { lower, upper },
     };
-    if (!bounds.exact) {
+    if (!bounds.isExact) {
       return { verdict: 'unknown', summary: 'the sums exceed the safe integer range', details };
     }
     const worst = errors[0];
@@ -139,7 +143,7 @@ class CounterJudge implements ObjectJudge<CounterDetails> {
 class CounterBounds {
   lower: number;
   upper: number;
-  exact = true;
+  isExact = true;
   readonly #readBounds = new Map<ReadEvent, { lower: number; upper: number }>();
 
   constructor(initial: number) {
@@ -151,7 +155,7 @@ class CounterBounds {
   add(end: Event['end'], delta: number): void {
     if ((end === 'begins') === delta > 0) this.upper += delta;
     else this.lower += delta;
-    this.exact &&= Number.isSafeInteger(this.lower) && Number.isSafeInteger(this.upper);
+    this.isExact &&= Number.isSafeInteger(this.lower) && Number.isSafeInteger(this.upper);
     for (const seen of this.#readBounds.values()) {
       seen.lower = Math.min(seen.lower, this.lower);
       seen.upper = Math.max(seen.upper, this.upper);
@@ -175,6 +179,6 @@ function integerValueOf(op: Op): number {
 }
 
 function describeBadRead({ completed, value, lower, upper }: ReadBounds, errors: number): string {
-  const more = errors > 1 ? `, and ${errors - 1} more such ${errors === 2 ? 'read' : 'reads'}` : '';
-  return `op ${completed} read ${value}, but the counter was between ${lower} and ${upper}${more}`;
+  const moreSuffix = errors > 1 ? `, and ${errors - 1} more such ${errors === 2 ? 'read' : 'reads'}` : '';
+  return `op ${completed} read ${value}, but the counter was between ${lower} and ${upper}${moreSuffix}`;
 }

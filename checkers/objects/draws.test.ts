@@ -140,8 +140,8 @@ describe('draws', () => {
 
   test('the check of randomly drawn tokens accepts the history of a correct system', async () => {
     await fc.assert(
-      fc.asyncProperty(calls, schedules, async (made, schedule) => {
-        const history = simulateHistory(made, schedule);
+      fc.asyncProperty(calls, schedules, async (drawnCalls, schedule) => {
+        const history = simulateHistory(drawnCalls, schedule);
         const expected = history.some(({ type }) => type === 'ok') ? 'valid' : 'unknown';
         expect((await judge(new Draws(), history)).verdict, formatHistory(history)).toBe(expected);
       }),
@@ -158,8 +158,8 @@ describe('draws', () => {
         fc.array(fc.tuple(fc.nat(30), fc.constantFrom<Json[]>(null, 't1', 't2', 't3', 'u')), {
           maxLength: 3,
         }),
-        async (made, schedule, changes) => {
-          const history = simulateHistory(made, schedule);
+        async (drawnCalls, schedule, changes) => {
+          const history = simulateHistory(drawnCalls, schedule);
           for (const [at, value] of changes) {
             const reads = history.filter(({ f, type }) => f === 'read' && type === 'ok');
             const read = reads[at % Math.max(1, reads.length)];
@@ -219,9 +219,11 @@ function isExplained(history: readonly Op[]): boolean {
       },
     ];
   });
-  const known = steps.flatMap(({ f, answer }) => (f === 'draw' && answer !== undefined ? [answer] : []));
-  if (new Set(known).size < known.length) return false;
-  const shown = [
+  const drawnTokens = steps.flatMap(({ f, answer }) =>
+    f === 'draw' && answer !== undefined ? [answer] : [],
+  );
+  if (new Set(drawnTokens).size < drawnTokens.length) return false;
+  const readTokens = [
     ...new Set(steps.flatMap(({ f, answer }) => (f === 'read' && answer !== null ? [answer!] : []))),
   ];
   const search = (left: readonly Step[], token: Json, used: readonly Json[]): boolean => {
@@ -231,7 +233,7 @@ function isExplained(history: readonly Op[]): boolean {
       if (others.some(({ to }) => to < next.from)) return false;
       if (next.f === 'read') return next.answer === token && search(others, token, used);
       if (next.answer !== undefined) return search(others, next.answer, used);
-      const fresh = shown.filter((one) => !known.includes(one) && !used.includes(one));
+      const fresh = readTokens.filter((one) => !drawnTokens.includes(one) && !used.includes(one));
       return ['never shown', ...fresh].some((one) => search(others, one, [...used, one]));
     });
   };

@@ -71,7 +71,7 @@ export class Draws implements Checker {
   async finish(): Promise<CheckResult> {
     if (this.#malformedReason !== undefined) return checkResult('unknown', this.#malformedReason);
     if (this.#history.length === 0) return checkResult('unknown', 'no operation to check');
-    for (const open of this.#pairing.open())
+    for (const open of this.#pairing.pendingInvocations())
       if (open.f === 'draw') this.#stateOfKey(open).unknownDraws.push(open);
     for (const [name, key] of this.#keys) this.#assignTokensToDraws(name, key);
     if (this.#violation !== undefined) return checkResult('invalid', this.#violation);
@@ -134,8 +134,8 @@ export class Draws implements Checker {
     }
   }
 
-  #reportForeignToken(read: Op, what: string): void {
-    this.#violation ??= `${formatValue(read.value ?? null)}, read in op ${read.index}, ${what}`;
+  #reportForeignToken(read: Op, description: string): void {
+    this.#violation ??= `${formatValue(read.value ?? null)}, read in op ${read.index}, ${description}`;
   }
 
   /** Converts a draw to a register write. Returns undefined for a draw without a known token. */

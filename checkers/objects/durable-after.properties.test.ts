@@ -35,8 +35,8 @@ type Scenario = typeof scenario extends fc.Arbitrary<infer Value> ? Value : neve
 interface ScenarioRun {
   readonly ops: readonly Op[];
   readonly acknowledged: number;
-  readonly reads: readonly { readonly at: number; readonly node: string; readonly has: boolean }[];
-  readonly faults: readonly { f: string; targets: readonly string[]; from: number; until: number }[];
+  readonly reads: readonly { readonly at: number; readonly node: string; readonly hasElement: boolean }[];
+  readonly faults: readonly { f: string; targets: readonly string[]; from: number; endTime: number }[];
 }
 
 /** n1 acknowledges the element between `before` and `after`, and its final read lacks it. */
@@ -55,11 +55,15 @@ function runScenario({ before, after }: Scenario): ScenarioRun {
   };
   const heal = (isDue: (left: number) => boolean): void => {
     for (const fault of faults)
-      if (fault.until === Infinity && isDue(fault.left--))
-        fault.until = pair(fault.lane, `${fault.f}.stop`, null, {});
+      if (fault.endTime === Infinity && isDue(fault.left--))
+        fault.endTime = pair(fault.lane, `${fault.f}.stop`, null, {});
   };
-  const read = (node: string, has: boolean): void =>
-    void reads.push({ at: pair(0, 'read', null, { node, value: has ? [0, LOST_ELEMENT] : [0] }), node, has });
+  const read = (node: string, hasElement: boolean): void =>
+    void reads.push({
+      at: pair(0, 'read', null, { node, value: hasElement ? [0, LOST_ELEMENT] : [0] }),
+      node,
+      hasElement,
+    });
   const perform = (steps: Scenario['after'], isAdded: boolean): void => {
     for (const one of steps) {
       if (one.f === 'wait') now += one.ms;
@@ -68,7 +72,7 @@ function runScenario({ before, after }: Scenario): ScenarioRun {
         const { f, targets, length } = one;
         const lane = `nemesis-${faults.length}`;
         const from = pair(lane, `${f}.start`, null, { value: { targets } }) - 1;
-        faults.push({ f, targets, from, until: Infinity, lane, left: length });
+        faults.push({ f, targets, from, endTime: Infinity, lane, left: length });
       }
       heal((left) => left === 0);
     }
@@ -87,14 +91,22 @@ function bruteForce({ acknowledged, reads, faults }: ScenarioRun, limit: number)
   const explaining = new Set<string>();
   for (const crash of faults) {
     if (!['crash', 'power-loss'].includes(crash.f) || crash.from < acknowledged) continue;
-    if (reads.some(({ at, node, has }) => has && at > crash.from && crash.targets.includes(node))) continue;
-    const own = reads.filter(({ at, node }) => node === 'n1' && at > acknowledged);
-    if (own.some(({ at }, place) => at < crash.from && own.slice(place).every(({ has }) => !has))) continue;
+    if (
+      reads.some(({ at, node, hasElement }) => hasElement && at > crash.from && crash.targets.includes(node))
+    )
+      continue;
+    const readsOfNode = reads.filter(({ at, node }) => node === 'n1' && at > acknowledged);
+    if (
+      readsOfNode.some(
+        ({ at }, place) => at < crash.from && readsOfNode.slice(place).every(({ hasElement }) => !hasElement),
+      )
+    )
+      continue;
     for (const node of crash.targets) {
       let free = 0;
       for (let ms = acknowledged; ms < crash.from; ms++) {
         const active = faults.filter(
-          ({ targets, from, until }) => targets.includes(node) && from <= ms && ms < until,
+          ({ targets, from, endTime }) => targets.includes(node) && from <= ms && ms < endTime,
         );
         if (active.every(({ f }) => f === 'partition')) free++;
       }
@@ -111,16 +123,16 @@ describe.each(['set', 'set-full'] as const)('%s with durableAfter', (name) => {
     { tags: ['drawn'] },
     async () => {
       const verdicts = new Set<string>();
-      const property = fc.asyncProperty(scenario, async (drawn) => {
-        const facts = runScenario(drawn);
+      const property = fc.asyncProperty(scenario, async (drawnScenario) => {
+        const facts = runScenario(drawnScenario);
         const checker = checkersByName[name].make({
           model: undefined,
           timeout: 60_000,
-          durableAfter: drawn.limit,
+          durableAfter: drawnScenario.limit,
         });
         for (const op of facts.ops) checker.push(op);
         const { verdict } = await checker.finish();
-        expect(verdict).toBe(bruteForce(facts, drawn.limit));
+        expect(verdict).toBe(bruteForce(facts, drawnScenario.limit));
         verdicts.add(verdict);
       });
       await fc.assert(property, { numRuns: caseCount(10_000) });

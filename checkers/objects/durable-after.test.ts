@@ -17,7 +17,7 @@ function historyOf(added: number, fault: string, value: object = { targets: ['n1
   return ops.toSorted(([a], [b]) => a - b).map(([ms, op], index) => ({ ...op, index, time: ms * 1e6 }) as Op);
 }
 
-describe.each(['set', 'set-full'] as const)('%s', (name) => {
+describe.each(['set', 'set-full'] as const)('durableAfter with the checker %s', (name) => {
   async function resultOf(history: readonly Op[], durableAfter: number | undefined) {
     const checker = checkersByName[name].make({ model: undefined, timeout: 60_000, durableAfter });
     for (const op of history) checker.push(op);
@@ -64,8 +64,11 @@ describe.each(['set', 'set-full'] as const)('%s', (name) => {
   );
 
   /** Adds ops to a history, each with its time in ms. */
-  const merged = (history: readonly Op[], ...more: readonly (readonly [number, object])[]): readonly Op[] =>
-    [...history, ...more.map(([ms, op]) => ({ ...op, time: ms * 1e6 }))]
+  const merged = (
+    history: readonly Op[],
+    ...extraEntries: readonly (readonly [number, object])[]
+  ): readonly Op[] =>
+    [...history, ...extraEntries.map(([ms, op]) => ({ ...op, time: ms * 1e6 }))]
       .sort((a, b) => a.time - b.time)
       .map((op, index) => ({ ...op, index }) as Op);
   const fault = (name: string, node: string, from: number, until: number) =>
@@ -94,12 +97,14 @@ describe.each(['set', 'set-full'] as const)('%s', (name) => {
     ],
   ])(
     'durableAfter permits a loss at a power failure only if the element need not have been durable: %s',
-    async (_, added, more, verdict) => {
-      expect((await resultOf(merged(historyOf(added, 'power-loss'), ...more), 2000)).verdict).toBe(verdict);
+    async (_, added, extraEntries, verdict) => {
+      expect((await resultOf(merged(historyOf(added, 'power-loss'), ...extraEntries), 2000)).verdict).toBe(
+        verdict,
+      );
     },
   );
 
-  const served = (node: string, history: readonly Op[]): readonly Op[] =>
+  const servedBy = (node: string, history: readonly Op[]): readonly Op[] =>
     history.map((op) => (op.process === 0 && op.type === 'ok' ? { ...op, node } : op));
   const undone = { lost: { volume: { loses: 'unsynced', bytes: 9, files: [{ file: 'log', bytes: 9 }] } } };
 
@@ -110,18 +115,18 @@ describe.each(['set', 'set-full'] as const)('%s', (name) => {
   ])(
     'with durableAfter, a recently added element that n1 loses after the crash %j gets the verdict %s',
     async (crash, verdict) => {
-      expect((await resultOf(served('n1', historyOf(8500, 'power-loss', crash)), 2000)).verdict).toBe(
+      expect((await resultOf(servedBy('n1', historyOf(8500, 'power-loss', crash)), 2000)).verdict).toBe(
         verdict,
       );
     },
   );
 
   test('with durableAfter, losing an element that was added again after the crash is invalid', async () => {
-    const again = { process: 1, f: 'add', value: 1 };
+    const repeatedAdd = { process: 1, f: 'add', value: 1 };
     const history = merged(
       historyOf(8500, 'crash'),
-      [12_000, { ...again, type: 'invoke' }],
-      [12_001, { ...again, type: 'ok' }],
+      [12_000, { ...repeatedAdd, type: 'invoke' }],
+      [12_001, { ...repeatedAdd, type: 'ok' }],
     );
     expect((await resultOf(history, 2000)).verdict).toBe('invalid');
   });

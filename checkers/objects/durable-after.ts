@@ -78,7 +78,7 @@ class DurableAfter implements Checker {
       (fault) =>
         STOP_FAULTS.includes(fault.name) &&
         fault.outcome !== 'skipped' &&
-        fault.observed !== false &&
+        fault.tookEffect !== false &&
         fault.index < missed,
     );
     const explanations = this.#observations
@@ -93,7 +93,7 @@ class DurableAfter implements Checker {
   /** An add may reach the node until the kill completes, and the kill may take effect as soon as it is requested. */
   #crashedHolders(crash: Fault, add: Acknowledgement): readonly CrashedReplica[] {
     const killed = crash.started?.index ?? Infinity;
-    if (add.invoked > killed) return [];
+    if (add.invocationIndex > killed) return [];
     const nodes = nodesOf(crash);
     const young = nodes.filter((node) => this.#timeToSync(node, add.time, crash.from) < this.#durableAfterNs);
     if (young.length === 0 || add.wasMissingBefore(crash.index)) return [];
@@ -115,10 +115,10 @@ class DurableAfter implements Checker {
         !isHit ||
         !SYNC_BLOCKING_FAULTS.includes(fault.name) ||
         !wasActive(fault) ||
-        fault.observed === false
+        fault.tookEffect === false
       )
         continue;
-      const until = Math.min(fault.until ?? end, end);
+      const until = Math.min(fault.endTime ?? end, end);
       hindered += Math.max(0, until - Math.max(fault.from, countedUntil));
       countedUntil = Math.max(countedUntil, until);
     }

@@ -26,11 +26,11 @@ class EchoJudge implements ObjectJudge<EchoDetails> {
   readonly #wrongResponses: { readonly invocation: Op; readonly completion: Op }[] = [];
   #answeredCount = 0;
 
-  invoked(): void {
+  onInvocation(): void {
     // Only completions are checked.
   }
 
-  completed(invocation: Op, completion: Op): void {
+  onCompletion(invocation: Op, completion: Op): void {
     if (completion.type !== 'ok') return;
     this.#answeredCount++;
     if (identityKey(invocation.value ?? null) !== identityKey(completion.value ?? null))
@@ -38,17 +38,17 @@ class EchoJudge implements ObjectJudge<EchoDetails> {
   }
 
   finish(): Judgement<EchoDetails> {
-    const wrong = toTruncatedList(this.#wrongResponses, ({ invocation, completion }) => ({
+    const wrongAnswers = toTruncatedList(this.#wrongResponses, ({ invocation, completion }) => ({
       index: completion.index,
       node: completion.node ?? null,
       said: invocation.value ?? null,
       answered: completion.value ?? null,
     }));
-    const details = { answered: this.#answeredCount, wrong };
-    const [first] = wrong.first;
+    const details = { answered: this.#answeredCount, wrong: wrongAnswers };
+    const [first] = wrongAnswers.first;
     if (first !== undefined) {
       const { index, node, said, answered } = first;
-      const summary = `${wrong.count} of ${formatCount(this.#answeredCount, 'answer')} did not match the request: ${node ?? 'a node'} answered ${formatValue(said)} with ${formatValue(answered)} (op ${index})`;
+      const summary = `${wrongAnswers.count} of ${formatCount(this.#answeredCount, 'answer')} did not match the request: ${node ?? 'a node'} answered ${formatValue(said)} with ${formatValue(answered)} (op ${index})`;
       return { verdict: 'invalid', summary, details };
     }
     if (this.#answeredCount === 0) return { verdict: 'unknown', summary: 'no request was answered', details };

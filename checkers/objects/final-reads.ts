@@ -13,7 +13,7 @@ export interface FinalRead {
   readonly completion: Op;
 }
 
-export interface FoundReads {
+export interface FinalReadSelection {
   /** The final read of each reader, in history order. */
   readonly reads: readonly FinalRead[];
   /** False if the replicas may not have had time to converge, so that a missing update proves nothing. */
@@ -21,11 +21,11 @@ export interface FoundReads {
   /** False if only some processes read after the last update, so that agreement proves nothing. */
   readonly isComplete: boolean;
   /** A suffix for the summary that explains how the final reads were chosen if the history does not mark them. */
-  readonly note: string;
+  readonly summarySuffix: string;
 }
 
 /** An unmarked read is final if it begins this long after the last update or fault, in ns. Maelstrom waits 10 s. */
-const SETTLING_TIME = 1e9;
+const SETTLING_TIME_NS = 1e9;
 
 interface ReadAttempt {
   readonly invocation: Op;
@@ -61,21 +61,26 @@ export class FinalReads {
     }
   }
 
-  finish(): FoundReads {
-    const marked = { isSettled: true, isComplete: true, note: '' };
+  finish(): FinalReadSelection {
+    const marked = { isSettled: true, isComplete: true, summarySuffix: '' };
     if (this.#isFaultlineRun) return { ...marked, reads: this.#finalPhaseReads };
     if (this.#hasFinalFlags)
       return {
         ...marked,
         reads: this.#lastReads(({ invocation, completion }) => invocation.final ?? completion?.final),
       };
-    const note = '; no read is marked as final, so the last read of each process was used';
-    const late = this.#lastReads(
-      ({ invocation }) => invocation.time - this.#lastActivityTime >= SETTLING_TIME,
+    const summarySuffix = '; no read is marked as final, so the last read of each process was used';
+    const settledReads = this.#lastReads(
+      ({ invocation }) => invocation.time - this.#lastActivityTime >= SETTLING_TIME_NS,
     );
-    if (late.length > 0) return { ...marked, reads: late, note };
+    if (settledReads.length > 0) return { ...marked, reads: settledReads, summarySuffix };
     const isComplete = [...this.#liveProcesses].every((process) => this.#lastReadByProcess.has(process));
-    return { reads: this.#lastReads(() => true), isSettled: isComplete && !this.#hasTimes, isComplete, note };
+    return {
+      reads: this.#lastReads(() => true),
+      isSettled: isComplete && !this.#hasTimes,
+      isComplete,
+      summarySuffix,
+    };
   }
 
   #read(op: Op): void {

@@ -41,18 +41,24 @@ export class FinalSum implements Checker {
   finish(): CheckResult {
     // An addition that never completed may have taken effect.
     for (const delta of this.#pendingAdds.values()) this.#possibleSums.add(delta, 'info');
-    const { acknowledgedSum: sum, least, greatest } = this.#possibleSums;
-    const { reads, isSettled, isComplete, note } = this.#finalReads.finish();
+    const { acknowledgedSum: sum, min, max } = this.#possibleSums;
+    const { reads, isSettled, isComplete, summarySuffix } = this.#finalReads.finish();
     const last = new Map<string, FinalSumDetails['nodes'][string]>();
     for (const { reader, completion } of reads) {
       const { index, value } = completion;
       if (typeof value === 'number') last.set(reader, { index, value });
       else this.#malformedReason ??= `op ${index}, read: expected an integer, but found ${excerpt(value)}`;
     }
-    const wrong = [...last.keys()]
-      .filter((node) => !this.#possibleSums.has(last.get(node)!.value))
+    const wrongNodes = [...last.keys()]
+      .filter((node) => !this.#possibleSums.includes(last.get(node)!.value))
       .sort((one, other) => one.localeCompare(other, 'en', { numeric: true }));
-    const details: FinalSumDetails = { sum, least, greatest, nodes: Object.fromEntries(last), wrong };
+    const details: FinalSumDetails = {
+      sum,
+      least: min,
+      greatest: max,
+      nodes: Object.fromEntries(last),
+      wrong: wrongNodes,
+    };
     const result = (verdict: CheckResult['verdict'], summary: string): CheckResult => ({
       checker: 'final-sum',
       verdict,
@@ -60,15 +66,17 @@ export class FinalSum implements Checker {
       details,
     });
     if (this.#malformedReason !== undefined) return result('unknown', this.#malformedReason);
-    const expected = least === greatest ? `${sum}` : `${sum}, or from ${least} to ${greatest}`;
-    if (wrong.length > 0) {
-      const found = wrong.map((node) => `${last.get(node)!.value} on ${node}`).join(', ');
+    const expected = min === max ? `${sum}` : `${sum}, or from ${min} to ${max}`;
+    if (wrongNodes.length > 0) {
+      const found = wrongNodes.map((node) => `${last.get(node)!.value} on ${node}`).join(', ');
       const problem = `the additions total ${expected}, but the final reads returned ${found}`;
-      return isSettled ? result('invalid', problem + note) : result('unknown', unsettledSummary(problem));
+      return isSettled
+        ? result('invalid', problem + summarySuffix)
+        : result('unknown', unsettledSummary(problem));
     }
     if (last.size === 0 || !isComplete) return result('unknown', 'the counter has no final read');
-    const where = last.size === 1 ? 'the only node' : `all ${last.size} nodes`;
-    return result('valid', `${where} reached the total ${expected}${note}`);
+    const nodesText = last.size === 1 ? 'the only node' : `all ${last.size} nodes`;
+    return result('valid', `${nodesText} reached the total ${expected}${summarySuffix}`);
   }
 
   #add({ process, type, value, index }: Op): void {

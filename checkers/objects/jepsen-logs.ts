@@ -75,8 +75,8 @@ export class JepsenLogs implements Checker {
     this.#forgetPositions(op);
   }
 
-  #recordTransaction(op: Op, invoked: readonly MicroOp[]): void {
-    const sends = invoked.filter(isSend);
+  #recordTransaction(op: Op, invokedOps: readonly MicroOp[]): void {
+    const sends = invokedOps.filter(isSend);
     if (sends.length > 0) this.#lastSend = op.index;
     if (op.type === 'invoke') {
       const senders = sends.map(() => this.#nextSender--);
@@ -85,7 +85,7 @@ export class JepsenLogs implements Checker {
         this.#logsChecker.push({ ...op, process: senders[at]!, f: 'send', key: nameOf(key ?? null), value });
       return;
     }
-    const completed = op.type === 'ok' ? parseMicroOps(op.value) : invoked;
+    const completed = op.type === 'ok' ? parseMicroOps(op.value) : invokedOps;
     const sent = completed?.filter(isSend);
     if (completed === undefined || sent?.length !== sends.length)
       throw malformedError(op, 'the steps of its invocation, with their results');

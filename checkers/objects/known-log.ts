@@ -38,8 +38,8 @@ export class KnownLog {
   /** Records that `message` was seen at `offset`, and returns the first message that was seen there. */
   recordAt(message: LogMessage, offset: bigint): LogMessage {
     message.offset ??= offset;
-    const held = this.#byOffset.get(offset);
-    if (held !== undefined) return held;
+    const existing = this.#byOffset.get(offset);
+    if (existing !== undefined) return existing;
     this.#byOffset.set(offset, message);
     this.#sortedOffsets = undefined;
     return message;
@@ -55,12 +55,12 @@ export class KnownLog {
   }
 }
 
-/** Returns the position of the first offset that is at least `least`. */
-function lowerBound(sorted: readonly bigint[], least: bigint): number {
+/** Returns the position of the first offset that is at least `minOffset`. */
+function lowerBound(sorted: readonly bigint[], minOffset: bigint): number {
   let [low, high] = [0, sorted.length];
   while (low < high) {
     const middle = (low + high) >>> 1;
-    if (sorted[middle]! < least) low = middle + 1;
+    if (sorted[middle]! < minOffset) low = middle + 1;
     else high = middle;
   }
   return low;

@@ -44,7 +44,7 @@ interface ConsumerPosition {
   /** The offset at which the client's next poll starts. */
   readonly from: bigint;
   /** The last offset that the client received since its `assign`. */
-  readonly last?: bigint;
+  readonly lastOffset?: bigint;
 }
 
 /** The part of a poll's response that concerns one key. */
@@ -159,9 +159,9 @@ export class Logs implements Checker {
         this.#recordOffset(key, message, offset, op);
       }
       const offsets = pairs.map(([offset]) => offset);
-      const last = offsets.at(-1)!;
+      const lastOffset = offsets.at(-1)!;
       this.#polls.push({ key, op, offsets, from: 0n, ...positions.get(key) });
-      positions.set(key, { from: last + 1n, last });
+      positions.set(key, { from: lastOffset + 1n, lastOffset });
     }
   }
 
@@ -176,29 +176,29 @@ export class Logs implements Checker {
   }
 
   #recordOffset(key: string, message: LogMessage, offset: bigint, { index }: Op): void {
-    const held = this.#log(key).recordAt(message, offset);
-    const what = (): string => jsonText(message.value);
-    if (held !== message)
+    const existing = this.#log(key).recordAt(message, offset);
+    const messageText = (): string => jsonText(message.value);
+    if (existing !== message)
       this.#anomalies.moved.push(
-        `offset ${offset} of ${key} held both ${jsonText(held.value)} and ${what()} (op ${index})`,
+        `offset ${offset} of ${key} held both ${jsonText(existing.value)} and ${messageText()} (op ${index})`,
       );
     if (message.offset !== offset)
       this.#anomalies.moved.push(
-        `${what()} of ${key} was at both offset ${message.offset} and offset ${offset} (op ${index})`,
+        `${messageText()} of ${key} was at both offset ${message.offset} and offset ${offset} (op ${index})`,
       );
   }
 
   /** Runs at the end, when all offsets that a poll could have skipped are known. */
-  #checkOrder({ key, op, from, last: before, offsets }: PolledKey): void {
+  #checkOrder({ key, op, from, lastOffset: before, offsets }: PolledKey): void {
     const log = this.#log(key);
-    const who = `${op.node ?? 'a node'} answered a poll of ${key}`;
+    const subject = `${op.node ?? 'a node'} answered a poll of ${key}`;
     let last = before;
     for (const offset of offsets) {
       const skipped = log.skip(last === undefined ? from : last + 1n, offset, op.index);
       if (last !== undefined && (offset <= last || skipped !== undefined)) {
-        const without = skipped === undefined ? '' : `, without ${skipped}`;
+        const skippedSuffix = skipped === undefined ? '' : `, without ${skipped}`;
         this.#anomalies.disorder.push(
-          `${who} with offset ${offset} after ${last}${without} (op ${op.index})`,
+          `${subject} with offset ${offset} after ${last}${skippedSuffix} (op ${op.index})`,
         );
       }
       last = offset;
@@ -206,13 +206,14 @@ export class Logs implements Checker {
   }
 
   #checkMessage(key: string, log: KnownLog, { value, offset, send, isPolled, skippedBy }: LogMessage): void {
-    const what = (): string => `${jsonText(value)} of ${key}`;
-    if (isPolled && send === undefined) this.#anomalies.phantom.push(`${what()}, which was never sent`);
+    const messageText = (): string => `${jsonText(value)} of ${key}`;
+    if (isPolled && send === undefined)
+      this.#anomalies.phantom.push(`${messageText()}, which was never sent`);
     if (isPolled && send?.type === 'fail')
-      this.#anomalies.refused.push(`${what()}, whose send failed (op ${send.index})`);
+      this.#anomalies.refused.push(`${messageText()}, whose send failed (op ${send.index})`);
     if (isPolled || send?.type !== 'ok' || offset === undefined) return;
-    const by = send.node === undefined ? '' : ` by ${send.node}`;
-    const sent = `${what()}, acknowledged${by} at offset ${offset} (op ${send.index})`;
+    const nodeSuffix = send.node === undefined ? '' : ` by ${send.node}`;
+    const sent = `${messageText()}, acknowledged${nodeSuffix} at offset ${offset} (op ${send.index})`;
     const { fullRead } = log;
     if (skippedBy !== undefined)
       this.#anomalies.lost.push(`${sent}: no poll returned it, and op ${skippedBy} skipped its offset`);

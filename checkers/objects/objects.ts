@@ -21,9 +21,9 @@ export interface Judgement<Details extends Json = Json> {
 
 /** Checks one object. Receives the invocation and the completion of each of its operations, in history order. */
 export interface ObjectJudge<Details extends Json = Json> {
-  invoked(invocation: Op): void;
+  onInvocation(invocation: Op): void;
   /** Not called for an operation that never completes, which is equivalent to `info`. */
-  completed(invocation: Op, completion: Op): void;
+  onCompletion(invocation: Op, completion: Op): void;
   /** Called once, at the end. `finalReads` is the index of the final-reads marker, if the history has one. */
   finish(finalReads: number | undefined): Judgement<Details>;
 }
@@ -57,7 +57,7 @@ export interface ObjectKind {
 
 interface ObjectCheck {
   readonly judge: ObjectJudge;
-  malformed: MalformedOpError | undefined;
+  malformedError: MalformedOpError | undefined;
 }
 
 export class Objects implements Checker {
@@ -90,9 +90,9 @@ export class Objects implements Checker {
     if (this.#malformedReason !== undefined) return this.#buildResult('unknown', this.#malformedReason, null);
     if (this.#objects.size === 0) return this.#buildResult('unknown', 'no operation to check', null);
     const found: Anomaly[] = [];
-    const objects = [...this.#objects].map(([key, { judge, malformed }]) => {
-      const { anomalies = [], ...result } = malformed
-        ? malformedJudgement(malformed)
+    const objects = [...this.#objects].map(([key, { judge, malformedError }]) => {
+      const { anomalies = [], ...result } = malformedError
+        ? malformedJudgement(malformedError)
         : judge.finish(this.#finalReads);
       for (const { kind, summary } of anomalies) found.push({ kind, summary: withKey(key, summary) });
       return { key, ...result };
@@ -113,19 +113,19 @@ export class Objects implements Checker {
       throw new MalformedOpError(invocation, `expected ${this.#kind.functions.join(', ')}`);
     }
     const object = this.#checkForKey(invocation.key ?? '');
-    if (object.malformed) return;
+    if (object.malformedError) return;
     try {
-      if (paired.kind === 'invoked') object.judge.invoked(invocation);
-      else object.judge.completed(invocation, paired.completion);
+      if (paired.kind === 'invoked') object.judge.onInvocation(invocation);
+      else object.judge.onCompletion(invocation, paired.completion);
     } catch (error) {
       if (!(error instanceof MalformedOpError)) throw error;
-      object.malformed = error;
+      object.malformedError = error;
     }
   }
 
   #checkForKey(key: string): ObjectCheck {
     let object = this.#objects.get(key);
-    if (!object) this.#objects.set(key, (object = { judge: this.#kind.judge(), malformed: undefined }));
+    if (!object) this.#objects.set(key, (object = { judge: this.#kind.judge(), malformedError: undefined }));
     return object;
   }
 
@@ -136,16 +136,18 @@ export class Objects implements Checker {
 
 const VERDICTS_WORST_FIRST: readonly Verdict[] = ['invalid', 'unknown', 'valid'];
 
-function malformedJudgement(malformed: MalformedOpError): Judgement<null> {
-  return { verdict: 'unknown', summary: malformed.message, details: null };
+function malformedJudgement(malformedOpError: MalformedOpError): Judgement<null> {
+  return { verdict: 'unknown', summary: malformedOpError.message, details: null };
 }
 
 /** Returns the summary of the worst object, with the number of other objects that share its verdict. */
 function summaryOf(objects: ObjectsDetails['objects']): string {
   const { key, verdict, summary } = objects[0]!;
-  const named = withKey(key, summary);
+  const keyedSummary = withKey(key, summary);
   const others = objects.filter((object) => object.verdict === verdict).length - 1;
-  return others === 0 ? named : `${named}; and ${others} more ${verdict} ${others === 1 ? 'key' : 'keys'}`;
+  return others === 0
+    ? keyedSummary
+    : `${keyedSummary}; and ${others} more ${verdict} ${others === 1 ? 'key' : 'keys'}`;
 }
 
 function withKey(key: string, summary: string): string {

@@ -23,10 +23,12 @@ export class PossibleSums {
     }
   }
 
-  has(sum: number): boolean {
-    const doubt = sum - this.#certainSum;
-    if (this.#isExact) return this.#uncertainSums.has(doubt);
-    return Number.isInteger(sum) && doubt >= this.#range.least && doubt <= this.#range.greatest;
+  includes(sum: number): boolean {
+    const uncertainPart = sum - this.#certainSum;
+    if (this.#isExact) return this.#uncertainSums.has(uncertainPart);
+    return (
+      Number.isInteger(sum) && uncertainPart >= this.#range.least && uncertainPart <= this.#range.greatest
+    );
   }
 
   /** The sum of the acknowledged adds. */
@@ -34,11 +36,11 @@ export class PossibleSums {
     return this.#certainSum;
   }
 
-  get least(): number {
+  get min(): number {
     return this.#certainSum + this.#range.least;
   }
 
-  get greatest(): number {
+  get max(): number {
     return this.#certainSum + this.#range.greatest;
   }
 }

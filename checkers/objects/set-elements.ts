@@ -6,10 +6,10 @@ import { MalformedOpError } from './objects.ts';
 
 /** An add, with the indices of its ops. */
 interface AddOperation {
-  readonly invoked: number;
+  readonly invocationIndex: number;
   /** Infinity while the add is pending or if its outcome is unknown. */
-  completed: number;
-  failed: boolean;
+  completionIndex: number;
+  hasFailed: boolean;
 }
 
 /**
@@ -30,14 +30,14 @@ export class TrackedElement {
   }
 
   invoke(index: number): void {
-    this.#adds.push({ invoked: index, completed: Infinity, failed: false });
+    this.#adds.push({ invocationIndex: index, completionIndex: Infinity, hasFailed: false });
   }
 
   complete(invoked: number, { type, index }: Op): void {
-    const add = this.#adds.findLast((one) => one.invoked === invoked);
+    const add = this.#adds.findLast((one) => one.invocationIndex === invoked);
     if (!add || type === 'info') return;
-    add.completed = index;
-    add.failed = type === 'fail';
+    add.completionIndex = index;
+    add.hasFailed = type === 'fail';
   }
 
   get wasAttempted(): boolean {
@@ -46,27 +46,30 @@ export class TrackedElement {
 
   /** The invocation index of the first add that did not fail, or Infinity. */
   get firstPossibleAddIndex(): number {
-    return this.#adds.reduce((min, { invoked, failed }) => (failed ? min : Math.min(min, invoked)), Infinity);
+    return this.#adds.reduce(
+      (min, { invocationIndex, hasFailed }) => (hasFailed ? min : Math.min(min, invocationIndex)),
+      Infinity,
+    );
   }
 
   /** The completion index of the first successful add, or Infinity. */
   get firstAcknowledgedAddIndex(): number {
     return this.#adds.reduce(
-      (min, { completed, failed }) => (failed ? min : Math.min(min, completed)),
+      (min, { completionIndex, hasFailed }) => (hasFailed ? min : Math.min(min, completionIndex)),
       Infinity,
     );
   }
 
   /** The invocation indices of the adds. */
   get adds(): readonly number[] {
-    return this.#adds.map(({ invoked }) => invoked);
+    return this.#adds.map(({ invocationIndex }) => invocationIndex);
   }
 
   /** Classifies the element, given that a read that completed at index `seen` contains it. */
   provenance(seen: number): Provenance {
     if (!this.wasAttempted) return 'phantom';
     if (this.firstPossibleAddIndex > seen)
-      return this.#adds.some(({ invoked }) => invoked < seen) ? 'refused' : 'early';
+      return this.#adds.some(({ invocationIndex }) => invocationIndex < seen) ? 'refused' : 'early';
     return this.firstAcknowledgedAddIndex === Infinity ? 'recovered' : 'added';
   }
 }
@@ -76,15 +79,15 @@ export class ElementTable<E extends TrackedElement> {
   readonly #elements = new Map<number | string, E>();
   readonly #createElement: (value: Json) => E;
 
-  constructor(make: (value: Json) => E) {
-    this.#createElement = make;
+  constructor(createElement: (value: Json) => E) {
+    this.#createElement = createElement;
   }
 
   get size(): number {
     return this.#elements.size;
   }
 
-  all(): Iterable<E> {
+  elements(): Iterable<E> {
     return this.#elements.values();
   }
 

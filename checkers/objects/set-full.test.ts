@@ -50,7 +50,7 @@ const cases: readonly [
   summary: RegExp,
 ][] = [
   [
-    'valid: seen ever since',
+    'valid: an element is in every read after its add',
     `${ACKNOWLEDGED_ADD}
      2 0 invoke read
      3 0 ok     read [1]`,
@@ -58,10 +58,22 @@ const cases: readonly [
     'valid',
     /1 element stable in 1 read, linearizable/,
   ],
-  ['valid: seen late, where reads may be stale', STALE_READ, false, 'valid', /1 stale for up to 10\.0 ms/],
-  ['invalid: seen late, where they may not', STALE_READ, true, 'invalid', /1 stale element \(1\)/],
   [
-    'invalid: lost, never seen',
+    'valid: an element appears late, and stale reads are allowed',
+    STALE_READ,
+    false,
+    'valid',
+    /1 stale for up to 10\.0 ms/,
+  ],
+  [
+    'invalid: an element appears late, and stale reads are forbidden',
+    STALE_READ,
+    true,
+    'invalid',
+    /1 stale element \(1\)/,
+  ],
+  [
+    'invalid: an acknowledged element is never read',
     `${ACKNOWLEDGED_ADD}
      2 0 invoke read
      3 0 ok     read []`,
@@ -123,7 +135,7 @@ const cases: readonly [
     /1 phantom element \(2\)/,
   ],
   [
-    'invalid: seen before it was added',
+    'invalid: an element is read before its add',
     `0 0 invoke read
      1 0 ok     read [1]
      2 0 invoke add 1
@@ -133,7 +145,7 @@ const cases: readonly [
     /1 early element \(1\)/,
   ],
   [
-    'invalid: seen though its add failed',
+    'invalid: an element is read although its add failed',
     `${ACKNOWLEDGED_ADD}
      2 0 invoke add 2
      3 0 fail   add
@@ -144,7 +156,7 @@ const cases: readonly [
     /1 refused element \(2\)/,
   ],
   [
-    'invalid: twice in a read',
+    'invalid: a read contains an element twice',
     `${ACKNOWLEDGED_ADD}
      2 0 invoke read
      3 0 ok     read [1,1]`,
@@ -159,16 +171,34 @@ const cases: readonly [
     'invalid',
     /op 2?1 completed before op 3 began, but must be ordered after it/,
   ],
-  ['valid: the same where reads may be stale', READ_OVERLAPPING_ADDS, false, 'valid', /2 elements stable/],
   [
-    'invalid: two reads, each without what the other has',
+    'valid: reads that fit no order of the adds, if stale reads are allowed',
+    READ_OVERLAPPING_ADDS,
+    false,
+    'valid',
+    /2 elements stable/,
+  ],
+  [
+    'invalid: each of two reads lacks an element of the other',
     INCOMPARABLE_READS,
     true,
     'invalid',
     /reads in ops 2 and 3 each lack an element/,
   ],
-  ['valid: the same where reads may be stale', INCOMPARABLE_READS, false, 'valid', /2 elements stable/],
-  ['unknown: never read', ACKNOWLEDGED_ADD, false, 'unknown', /no element became stable in 0 reads/],
+  [
+    'valid: reads that fit no order of the adds, if stale reads are allowed',
+    INCOMPARABLE_READS,
+    false,
+    'valid',
+    /2 elements stable/,
+  ],
+  [
+    'unknown: the set is never read',
+    ACKNOWLEDGED_ADD,
+    false,
+    'unknown',
+    /no element became stable in 0 reads/,
+  ],
 ];
 
 describe('set-full', () => {
@@ -241,10 +271,12 @@ function histories(
     )
     .map(([{ calls, schedule }, drawn]) => {
       let [adds, reads] = [0, 0];
-      const asked = calls.map((call) => (call.f === 'add' && distinct ? { ...call, value: adds++ } : call));
+      const plannedCalls = calls.map((call) =>
+        call.f === 'add' && distinct ? { ...call, value: adds++ } : call,
+      );
       const drawnSet: ApplyOperation<readonly Json[]> = (state, f, value) =>
         f === 'read' ? [state, drawn[reads++] ?? state] : growingSet(state, f, value);
-      return simulate([], drawnSet, asked, schedule);
+      return simulate([], drawnSet, plannedCalls, schedule);
     });
 }
 

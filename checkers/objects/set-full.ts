@@ -32,7 +32,7 @@ import {
   describeOrder,
   SetOrder,
   type OrderInterval,
-  type HasLevel,
+  type ElementWithLevel,
   type OrderViolation,
 } from './set-order.ts';
 import {
@@ -96,12 +96,12 @@ export function setFull(options: SetFullOptions = {}): Objects {
 }
 
 /** Stores the state on the element itself, because every read lists all elements again. */
-class SeenElement extends TrackedElement implements HasLevel {
+class SeenElement extends TrackedElement implements ElementWithLevel {
   readonly line = emptyTimeline();
   level = Infinity;
   /** The number of the last read that contained the element, and the occurrences in that read. */
   read = 0;
-  times = 0;
+  occurrenceCount = 0;
 }
 
 class SetFullJudge implements ObjectJudge<SetFullDetails> {
@@ -117,12 +117,12 @@ class SetFullJudge implements ObjectJudge<SetFullDetails> {
     this.#order = options.linearizable ? new SetOrder() : undefined;
   }
 
-  invoked(invocation: Op): void {
+  onInvocation(invocation: Op): void {
     if (invocation.f !== 'add') return;
     this.#elements.elementAddedBy(invocation).invoke(invocation.index);
   }
 
-  completed(invocation: Op, completion: Op): void {
+  onCompletion(invocation: Op, completion: Op): void {
     if (invocation.f === 'read') {
       if (completion.type === 'ok') this.#read(invocation, completion);
       return;
@@ -143,35 +143,38 @@ class SetFullJudge implements ObjectJudge<SetFullDetails> {
   #read(invocation: Op, completion: Op): void {
     this.#reads++;
     const read = positionOf(invocation);
-    const present: SeenElement[] = [];
+    const presentElements: SeenElement[] = [];
     for (const value of elementsReadBy(completion)) {
       const element = this.#elements.getOrCreate(value);
       if (element.read === this.#reads) this.#recordDuplicate(element);
       else {
         element.read = this.#reads;
-        element.times = 1;
-        present.push(element);
+        element.occurrenceCount = 1;
+        presentElements.push(element);
         recordPresent(element.line, read, completion);
       }
     }
-    if (present.length < this.#elements.size) {
-      for (const { read: last, line } of this.#elements.all()) {
+    if (presentElements.length < this.#elements.size) {
+      for (const { read: last, line } of this.#elements.elements()) {
         if (last !== this.#reads) recordAbsent(line, read);
       }
     }
-    this.#order?.read(invocation, completion, present);
+    this.#order?.read(invocation, completion, presentElements);
   }
 
   #recordDuplicate(element: SeenElement): void {
-    element.times++;
-    this.#duplicates.set(element, Math.max(element.times, this.#duplicates.get(element) ?? 0));
+    element.occurrenceCount++;
+    this.#duplicates.set(element, Math.max(element.occurrenceCount, this.#duplicates.get(element) ?? 0));
   }
 
   #buildDetails(): SetFullDetails {
-    const all = [...this.#elements.all()].map((element) => ({ element, outcome: outcomeOf(element.line) }));
-    const asked = all.filter(({ element }) => element.wasAttempted);
+    const all = [...this.#elements.elements()].map((element) => ({
+      element,
+      outcome: outcomeOf(element.line),
+    }));
+    const attemptedElements = all.filter(({ element }) => element.wasAttempted);
     const ended = (kind: Outcome['kind']): ElementOutcome[] =>
-      asked.filter(({ outcome }) => outcome.kind === kind);
+      attemptedElements.filter(({ outcome }) => outcome.kind === kind);
     const from = (provenance: Provenance): ElementOutcome[] =>
       all.filter((one) => provenanceOf(one) === provenance);
     const [stable, stale, missing, neverRead] = [
@@ -191,8 +194,9 @@ class SetFullJudge implements ObjectJudge<SetFullDetails> {
     return {
       ...(lost.length < missing.length && { excused: missing.length - lost.length }),
       linearizable: this.#options.linearizable === true,
-      attempted: asked.length,
-      acknowledged: asked.filter(({ element }) => element.firstAcknowledgedAddIndex < Infinity).length,
+      attempted: attemptedElements.length,
+      acknowledged: attemptedElements.filter(({ element }) => element.firstAcknowledgedAddIndex < Infinity)
+        .length,
       reads: this.#reads,
       stable: stable.length + stale.length,
       neverRead: neverRead.length,
@@ -206,7 +210,7 @@ class SetFullJudge implements ObjectJudge<SetFullDetails> {
       duplicated: toTruncatedList([...this.#duplicates], ([{ value }, times]) => ({ element: value, times })),
       stableLatency: quantiles([...stable, ...stale].map(latencyOf)),
       lostLatency: quantiles(lost.map(latencyOf)),
-      order: this.#order?.violation(possibleAddIntervals(asked)) ?? null,
+      order: this.#order?.violation(possibleAddIntervals(attemptedElements)) ?? null,
     };
   }
 
@@ -268,12 +272,19 @@ function provenanceOf({ element }: ElementOutcome): Provenance | undefined {
  * acknowledged nor seen.
  */
 function* possibleAddIntervals(
-  judged: readonly ElementOutcome[],
-): Generator<readonly [HasLevel, OrderInterval]> {
-  for (const { element } of judged) {
-    const [invoked, completed] = [element.firstPossibleAddIndex, element.firstAcknowledgedAddIndex];
-    if (invoked === Infinity || (completed === Infinity && element.line.firstSeen === undefined)) continue;
-    yield [element, { invoked, completed }];
+  elementOutcomes: readonly ElementOutcome[],
+): Generator<readonly [ElementWithLevel, OrderInterval]> {
+  for (const { element } of elementOutcomes) {
+    const [invocationIndex, completionIndex] = [
+      element.firstPossibleAddIndex,
+      element.firstAcknowledgedAddIndex,
+    ];
+    if (
+      invocationIndex === Infinity ||
+      (completionIndex === Infinity && element.line.firstSeen === undefined)
+    )
+      continue;
+    yield [element, { invocationIndex, completionIndex }];
   }
 }
 

@@ -9,7 +9,7 @@ export type NodeName = string | undefined;
 
 /** An add that is known to have taken effect, by its own success or by a read that returned the element. */
 export interface Acknowledgement {
-  readonly invoked: number;
+  readonly invocationIndex: number;
   /** When the add became known, in ns. */
   readonly time: number;
   /** Whether a read that completed before `index` shows that the acknowledging node had lost the element permanently. */
@@ -20,8 +20,8 @@ export interface Acknowledgement {
 
 /** A successful operation. */
 interface SuccessfulOperation {
-  readonly invoked: number;
-  readonly completed: number;
+  readonly invocationIndex: number;
+  readonly completionIndex: number;
   readonly time: number;
   readonly node: NodeName;
 }
@@ -56,7 +56,12 @@ export class SetObservations {
       if (op.f === 'add') this.#elements.set(op.index, elementOf(this.#setAt(op.key), op.value ?? null));
     }
     if (op.type !== 'ok' || invocation === undefined) return;
-    const success = { invoked: invocation.index, completed: op.index, time: op.time, node: op.node };
+    const success = {
+      invocationIndex: invocation.index,
+      completionIndex: op.index,
+      time: op.time,
+      node: op.node,
+    };
     this.#successes.set(invocation.index, success).set(op.index, success);
     this.#elements.get(invocation.index)?.adds.push(success);
     const set = this.#setAt(invocation.key);
@@ -71,27 +76,31 @@ export class SetObservations {
 
   /** `index` is the invocation or the completion of a successful operation. */
   completionOf(index: number): number {
-    return this.#successes.get(index)!.completed;
+    return this.#successes.get(index)!.completionIndex;
   }
 
   /** Returns the first acknowledgement of a lost element, and one for each later add that preceded the read. */
   acknowledgementsOf({ added, known, missed }: ElementLoss): readonly Acknowledgement[] {
     const { set, adds, lastReturned } = this.#elements.get(added)!;
     const read = this.#successes.get(missed)!;
-    const later = adds.filter(({ invoked, completed }) => invoked > known && completed < read.invoked);
+    const later = adds.filter(
+      ({ invocationIndex, completionIndex }) =>
+        invocationIndex > known && completionIndex < read.invocationIndex,
+    );
     const lastReturnedBy = (node: NodeName): number =>
       Math.max(
         -1,
         ...[...lastReturned].flatMap(([other, index]) => (mayBeSameNode(node, other) ? [index] : [])),
       );
-    return [{ ...this.#successes.get(known)!, invoked: added }, ...later].map(
-      ({ invoked, completed, time, node }, at) => ({
-        invoked,
+    return [{ ...this.#successes.get(known)!, invocationIndex: added }, ...later].map(
+      ({ invocationIndex, completionIndex, time, node }, at) => ({
+        invocationIndex,
         time,
         wasMissingBefore(index) {
-          const since = Math.max(completed, lastReturnedBy(node));
+          const since = Math.max(completionIndex, lastReturnedBy(node));
           return set.reads.some(
-            (one) => one.invoked > since && one.completed < index && mayBeSameNode(node, one.node),
+            (one) =>
+              one.invocationIndex > since && one.completionIndex < index && mayBeSameNode(node, one.node),
           );
         },
         // Once the element has been added again, a read no longer shows that this add survived.

@@ -18,8 +18,8 @@ import type { Op } from '../../history/op.ts';
 
 /** An operation: indices of its invocation and completion (Infinity: it may take effect later). */
 export interface OrderInterval {
-  readonly invoked: number;
-  readonly completed: number;
+  readonly invocationIndex: number;
+  readonly completionIndex: number;
 }
 
 interface OrderedInterval extends OrderInterval {
@@ -36,7 +36,7 @@ export type OrderViolation =
       readonly second: number;
     };
 
-export interface HasLevel {
+export interface ElementWithLevel {
   /** The size of the smallest read that contains the element, or Infinity if there is none yet. */
   level: number;
 }
@@ -49,36 +49,40 @@ export class SetOrder {
   #violation: OrderViolation | undefined;
 
   /** Adds a read. `elements` must have no duplicates. */
-  read(invocation: Op, completion: Op, elements: readonly HasLevel[]): void {
+  read(invocation: Op, completion: Op, elements: readonly ElementWithLevel[]): void {
     if (this.#violation) return;
     const size = elements.length;
-    this.#reads.push({ invoked: invocation.index, completed: completion.index, place: 2 * size });
+    this.#reads.push({
+      invocationIndex: invocation.index,
+      completionIndex: completion.index,
+      place: 2 * size,
+    });
     const at = this.#lowerBound(size);
-    const below = this.#chainSizes[at - 1] ?? 0;
-    const above = this.#chainSizes[at];
-    const upper = above ?? Infinity;
+    const smallerSize = this.#chainSizes[at - 1] ?? 0;
+    const largerSize = this.#chainSizes[at];
+    const upper = largerSize ?? Infinity;
     let shared = 0;
     for (const { level } of elements) {
-      if (level > upper || (level === Infinity && above !== undefined)) {
-        this.#reportIncomparable(above!, invocation);
+      if (level > upper || (level === Infinity && largerSize !== undefined)) {
+        this.#reportIncomparable(largerSize!, invocation);
         return;
       }
-      if (level <= below) shared++;
+      if (level <= smallerSize) shared++;
     }
-    if (shared < below) {
-      this.#reportIncomparable(below, invocation);
+    if (shared < smallerSize) {
+      this.#reportIncomparable(smallerSize, invocation);
       return;
     }
-    if (above === size) return;
+    if (largerSize === size) return;
     for (const element of elements) {
-      if (element.level > below) element.level = size;
+      if (element.level > smallerSize) element.level = size;
     }
     this.#chainSizes.splice(at, 0, size);
     this.#readBySize.set(size, invocation.index);
   }
 
   /** `adds` has the interval in which each element may have been added, excluding failed adds. */
-  violation(adds: Iterable<readonly [HasLevel, OrderInterval]>): OrderViolation | undefined {
+  violation(adds: Iterable<readonly [ElementWithLevel, OrderInterval]>): OrderViolation | undefined {
     if (this.#violation) return this.#violation;
     const placed = [...this.#reads];
     for (const [{ level }, interval] of adds) {
@@ -90,13 +94,13 @@ export class SetOrder {
     let same: OrderedInterval | undefined;
     for (const one of placed) {
       if (same && same.place > one.place) {
-        if (!later || same.completed < later.completed) later = same;
+        if (!later || same.completionIndex < later.completionIndex) later = same;
         same = undefined;
       }
-      if (later && later.completed < one.invoked) {
-        return { kind: 'reversed', first: later.invoked, second: one.invoked };
+      if (later && later.completionIndex < one.invocationIndex) {
+        return { kind: 'reversed', first: later.invocationIndex, second: one.invocationIndex };
       }
-      if (!same || one.completed < same.completed) same = one;
+      if (!same || one.completionIndex < same.completionIndex) same = one;
     }
     return undefined;
   }

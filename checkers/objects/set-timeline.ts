@@ -34,6 +34,6 @@ export function outcomeOf({ known, lastPresent, lastAbsent }: ElementTimeline): 
   return missed ? { kind: 'lost', latency: millisecondsBetween(known, lastPresent) } : { kind: 'never-read' };
 }
 
-function millisecondsBetween(known: OpPosition, later: OpPosition | undefined): number {
-  return later ? Math.max(0, later.time - known.time) / NS_PER_MS : 0;
+function millisecondsBetween(opPosition: OpPosition, later: OpPosition | undefined): number {
+  return later ? Math.max(0, later.time - opPosition.time) / NS_PER_MS : 0;
 }

@@ -16,7 +16,7 @@ const ACKNOWLEDGED_ADD = `0 0 invoke add 1
 
 const cases: readonly [name: string, history: string, verdict: string, summary: RegExp][] = [
   [
-    'valid: everything is there',
+    'valid: the final read has every added element',
     `${ACKNOWLEDGED_ADD}
      2 0 invoke read
      3 0 ok     read [1]`,
@@ -52,7 +52,7 @@ const cases: readonly [name: string, history: string, verdict: string, summary: 
     /1 lost/,
   ],
   [
-    'invalid: an element from nowhere',
+    'invalid: an element is read that was never added',
     `${ACKNOWLEDGED_ADD}
      2 0 invoke read
      3 0 ok     read [1,7]`,
@@ -60,7 +60,7 @@ const cases: readonly [name: string, history: string, verdict: string, summary: 
     /1 unexpected element \(7\)/,
   ],
   [
-    'invalid: an element before its time',
+    'invalid: an element is read before its add',
     `${ACKNOWLEDGED_ADD}
      2 0 invoke read
      3 0 ok     read [1,2]
@@ -121,7 +121,7 @@ const cases: readonly [name: string, history: string, verdict: string, summary: 
     /2 read/,
   ],
   [
-    'invalid: an element twice',
+    'invalid: a read contains an element twice',
     `${ACKNOWLEDGED_ADD}
      2 0 invoke read
      3 0 ok     read [1,1]`,
@@ -138,9 +138,9 @@ const cases: readonly [name: string, history: string, verdict: string, summary: 
     'unknown',
     /the last read was invoked before 1 add succeeded/,
   ],
-  ['unknown: never read', ACKNOWLEDGED_ADD, 'unknown', /never read/],
+  ['unknown: the set is never read', ACKNOWLEDGED_ADD, 'unknown', /never read/],
   [
-    'unknown: a read that failed is none',
+    'unknown: the only read failed',
     `${ACKNOWLEDGED_ADD}
      2 0 invoke read
      3 0 fail   read`,
@@ -166,7 +166,7 @@ const cases: readonly [name: string, history: string, verdict: string, summary: 
     /no final read succeeded/,
   ],
   [
-    'unknown: a read that is no list',
+    'unknown: the result of a read is not a list',
     `${ACKNOWLEDGED_ADD}
      2 0 invoke read
      3 0 ok     read "1"`,
@@ -180,10 +180,10 @@ const cases: readonly [name: string, history: string, verdict: string, summary: 
     'unknown',
     /op 2 .*remove: expected add, read/,
   ],
-  ['unknown: malformed', '0 0 ok add', 'unknown', /malformed history: op 0/],
-  ['unknown: empty', '', 'unknown', /no operation/],
+  ['unknown: a malformed history', '0 0 ok add', 'unknown', /malformed history: op 0/],
+  ['unknown: an empty history', '', 'unknown', /no operation/],
   [
-    'invalid: one key of two',
+    'invalid: one of two keys has a violation',
     `0 0 invoke add x 1
      1 0 ok     add
      2 0 invoke add y 1
@@ -248,7 +248,7 @@ const validHistories = arbitraryCalls({ add: fc.nat(5), read: fc.constant(undefi
   },
 );
 
-function readAtTheEnd(history: readonly Op[], value: Json): Op[] {
+function withFinalRead(history: readonly Op[], value: Json): Op[] {
   const read = { process: 1000, f: 'read' };
   const [index, time] = [history.length, history.length * 1e6];
   return [
@@ -258,7 +258,7 @@ function readAtTheEnd(history: readonly Op[], value: Json): Op[] {
   ];
 }
 
-function addedBy(history: readonly Op[]): { acknowledged: Json[]; maybe: Json[] } {
+function addedElementsOf(history: readonly Op[]): { acknowledgedElements: Json[]; possibleElements: Json[] } {
   const ends = (type: Op['type']): Json[] => {
     const invoked = new Map<Op['process'], Op>();
     const values: Json[] = [];
@@ -268,17 +268,19 @@ function addedBy(history: readonly Op[]): { acknowledged: Json[]; maybe: Json[] 
     }
     return values;
   };
-  return { acknowledged: ends('ok'), maybe: ends('info') };
+  return { acknowledgedElements: ends('ok'), possibleElements: ends('info') };
 }
 
 describe('properties of set', () => {
   test('the set check accepts a final read with all acknowledged elements and some whose add had an unknown outcome', () => {
     fc.assert(
       fc.property(validHistories, fc.nat(31), (history, mask) => {
-        const { acknowledged, maybe } = addedBy(history);
-        const seen = [...new Set([...acknowledged, ...maybe.filter((_, at) => (mask >> at) & 1)])];
-        const { verdict } = judge(set(), readAtTheEnd(history, seen));
-        expect(verdict, formatHistory(history)).toBe(acknowledged.length > 0 ? 'valid' : 'unknown');
+        const { acknowledgedElements, possibleElements } = addedElementsOf(history);
+        const seen = [
+          ...new Set([...acknowledgedElements, ...possibleElements.filter((_, at) => (mask >> at) & 1)]),
+        ];
+        const { verdict } = judge(set(), withFinalRead(history, seen));
+        expect(verdict, formatHistory(history)).toBe(acknowledgedElements.length > 0 ? 'valid' : 'unknown');
       }),
     );
   });
@@ -286,13 +288,13 @@ describe('properties of set', () => {
   test('the set check rejects a missing acknowledged element, and also an unexpected one', () => {
     fc.assert(
       fc.property(validHistories, fc.nat(), (history, pick) => {
-        const { acknowledged } = addedBy(history);
-        fc.pre(acknowledged.length > 0);
-        const dropped = acknowledged[pick % acknowledged.length]!;
-        const less = [...new Set(acknowledged)].filter((value) => value !== dropped);
-        const invalid = [less, [...new Set(acknowledged), 99]];
+        const { acknowledgedElements } = addedElementsOf(history);
+        fc.pre(acknowledgedElements.length > 0);
+        const dropped = acknowledgedElements[pick % acknowledgedElements.length]!;
+        const remainingElements = [...new Set(acknowledgedElements)].filter((value) => value !== dropped);
+        const invalid = [remainingElements, [...new Set(acknowledgedElements), 99]];
         for (const value of invalid) {
-          expect(judge(set(), readAtTheEnd(history, value)).verdict, formatHistory(history)).toBe('invalid');
+          expect(judge(set(), withFinalRead(history, value)).verdict, formatHistory(history)).toBe('invalid');
         }
       }),
     );

@@ -61,8 +61,8 @@ export function set(options: SetOptions = {}): Objects {
 }
 
 interface SetRead {
-  readonly invoked: number;
-  readonly completed: number;
+  readonly invocationIndex: number;
+  readonly completionIndex: number;
   readonly content: readonly Json[];
 }
 
@@ -75,17 +75,17 @@ class SetJudge implements ObjectJudge<SetDetails> {
     this.#options = options;
   }
 
-  invoked(invocation: Op): void {
+  onInvocation(invocation: Op): void {
     if (invocation.f === 'add') this.#elements.elementAddedBy(invocation).invoke(invocation.index);
   }
 
-  completed(invocation: Op, completion: Op): void {
+  onCompletion(invocation: Op, completion: Op): void {
     if (invocation.f === 'add') {
       this.#elements.elementAddedBy(invocation).complete(invocation.index, completion);
     } else if (completion.type === 'ok') {
       const content = elementsReadBy(completion);
-      if (invocation.index < (this.#lastRead?.invoked ?? 0)) return;
-      this.#lastRead = { invoked: invocation.index, completed: completion.index, content };
+      if (invocation.index < (this.#lastRead?.invocationIndex ?? 0)) return;
+      this.#lastRead = { invocationIndex: invocation.index, completionIndex: completion.index, content };
     }
   }
 
@@ -111,7 +111,7 @@ class SetJudge implements ObjectJudge<SetDetails> {
   }
 
   #buildDetails(): SetDetails {
-    const read = this.#lastRead ?? { invoked: Infinity, completed: Infinity, content: [] };
+    const read = this.#lastRead ?? { invocationIndex: Infinity, completionIndex: Infinity, content: [] };
     const present = new Map<number | string, Json>();
     const found: Record<
       'ok' | 'recovered' | 'unexpected' | 'refused' | 'duplicated' | 'lost' | 'unproven',
@@ -125,28 +125,28 @@ class SetJudge implements ObjectJudge<SetDetails> {
       lost: [],
       unproven: [],
     };
-    const twice = new Set<number | string>();
+    const duplicates = new Set<number | string>();
     for (const value of read.content) {
       const id = identityKey(value);
-      if (present.has(id) && !twice.has(id)) {
-        twice.add(id);
+      if (present.has(id) && !duplicates.has(id)) {
+        duplicates.add(id);
         found.duplicated.push(value);
       }
       present.set(id, value);
     }
     let [attempted, acknowledged, excused] = [0, 0, 0];
-    for (const element of this.#elements.all()) {
+    for (const element of this.#elements.elements()) {
       attempted++;
       const { value, firstAcknowledgedAddIndex: mustBeFrom } = element;
       if (mustBeFrom === Infinity) continue;
       acknowledged++;
       if (!this.#lastRead || present.has(identityKey(value))) continue;
-      const loss = { added: element.firstPossibleAddIndex, known: mustBeFrom, missed: read.completed };
+      const loss = { added: element.firstPossibleAddIndex, known: mustBeFrom, missed: read.completionIndex };
       if (this.#options.mayBeLost?.(loss)) excused++;
-      else (mustBeFrom < read.invoked ? found.lost : found.unproven).push(value);
+      else (mustBeFrom < read.invocationIndex ? found.lost : found.unproven).push(value);
     }
     for (const value of present.values()) {
-      const provenance = this.#elements.getOrCreate(value).provenance(read.completed);
+      const provenance = this.#elements.getOrCreate(value).provenance(read.completionIndex);
       if (provenance === 'added' || provenance === 'recovered') found.ok.push(value);
       if (provenance === 'recovered') found.recovered.push(value);
       if (provenance === 'refused') found.refused.push(value);
@@ -156,7 +156,7 @@ class SetJudge implements ObjectJudge<SetDetails> {
     return {
       attempted,
       acknowledged,
-      read: this.#lastRead?.invoked ?? null,
+      read: this.#lastRead?.invocationIndex ?? null,
       ok: found.ok.length,
       recovered: toTruncatedList(found.recovered, show),
       lost: toTruncatedList(found.lost, show),
@@ -170,7 +170,7 @@ class SetJudge implements ObjectJudge<SetDetails> {
 }
 
 function summaryOf({ attempted, acknowledged, ok, recovered, excused }: SetDetails): string {
-  const known = `${formatCount(acknowledged, 'acknowledged element')} of ${attempted}`;
+  const countText = `${formatCount(acknowledged, 'acknowledged element')} of ${attempted}`;
   const lost = excused === undefined ? 'nothing lost' : `${excused} lost within \`durableAfter\``;
-  return `${lost} of ${known}; ${ok} read, ${recovered.count} of them recovered`;
+  return `${lost} of ${countText}; ${ok} read, ${recovered.count} of them recovered`;
 }

@@ -79,12 +79,12 @@ describe('ticks', () => {
     const verdicts = { valid: 0, invalid: 0 };
     fc.assert(
       fc.property(
-        fc.array(fc.record({ process: fc.nat(2), time: fc.nat(3), lasts: fc.nat(3) }), {
+        fc.array(fc.record({ process: fc.nat(2), time: fc.nat(3), duration: fc.nat(3) }), {
           minLength: 1,
           maxLength: 6,
         }),
-        (asked) => {
-          const history = historyOf(asked);
+        (requests) => {
+          const history = historyOf(requests);
           const { verdict } = judge(ticks(), history);
           const expected = hasOrder(history) ? 'valid' : 'invalid';
           verdicts[expected]++;
@@ -102,23 +102,23 @@ describe('ticks', () => {
  * Builds a history of consecutive requests. Each completes after `lasts` further requests, or before its process makes
  * another.
  */
-function historyOf(asked: readonly { process: number; time: number; lasts: number }[]): Op[] {
+function historyOf(requests: readonly { process: number; time: number; duration: number }[]): Op[] {
   const history: Op[] = [];
   const open: { process: number; time: number; left: number }[] = [];
   const record = (process: number, type: Op['type'], value?: number): void => {
     const index = history.length;
     history.push({ index, time: index, process, type, f: 'tick', ...(value !== undefined && { value }) });
   };
-  const answer = (which: (one: (typeof open)[number]) => boolean): void => {
-    for (const one of open.filter(which)) {
+  const answer = (predicate: (one: (typeof open)[number]) => boolean): void => {
+    for (const one of open.filter(predicate)) {
       open.splice(open.indexOf(one), 1);
       record(one.process, 'ok', one.time);
     }
   };
-  for (const { process, time, lasts } of asked) {
+  for (const { process, time, duration } of requests) {
     answer((one) => one.process === process || one.left-- <= 0);
     record(process, 'invoke');
-    open.push({ process, time, left: lasts });
+    open.push({ process, time, left: duration });
   }
   answer(() => true);
   return history;

@@ -46,12 +46,12 @@ class TicksJudge implements ObjectJudge<TicksDetails> {
   #attemptCount = 0;
   #acknowledgedCount = 0;
 
-  invoked({ index }: Op): void {
+  onInvocation({ index }: Op): void {
     this.#attemptCount++;
     this.#lowerBounds.set(index, this.#highestTick);
   }
 
-  completed(invocation: Op, completion: Op): void {
+  onCompletion(invocation: Op, completion: Op): void {
     const floor = this.#lowerBounds.get(invocation.index);
     this.#lowerBounds.delete(invocation.index);
     if (completion.type !== 'ok') return;
@@ -73,8 +73,8 @@ class TicksJudge implements ObjectJudge<TicksDetails> {
     const [first] = this.#reversals;
     if (first !== undefined) {
       const { before, told, after, then } = first;
-      const more = this.#reversals.length > 1 ? `, and ${this.#reversals.length - 1} more` : '';
-      const summary = `time ran backwards: ${then} (op ${after}) was returned to a request that began after ${told} was returned (op ${before})${more}`;
+      const moreSuffix = this.#reversals.length > 1 ? `, and ${this.#reversals.length - 1} more` : '';
+      const summary = `time ran backwards: ${then} (op ${after}) was returned to a request that began after ${told} was returned (op ${before})${moreSuffix}`;
       return { verdict: 'invalid', summary, details };
     }
     if (this.#acknowledgedCount === 0)

@@ -14,7 +14,7 @@ const ACKNOWLEDGED_ENQUEUE = `0 0 invoke enqueue 1
 
 const cases: readonly [name: string, history: string, verdict: string, summary: RegExp][] = [
   [
-    'invalid: the queue is empty in the end, and one never came out',
+    'invalid: the queue ends empty, but an element was never dequeued',
     `0 0 invoke enqueue 1
      1 0 ok     enqueue
      2 runner info final-reads
@@ -24,7 +24,7 @@ const cases: readonly [name: string, history: string, verdict: string, summary: 
     /1 lost element \(1\)/,
   ],
   [
-    'unknown: it was empty while others still enqueued',
+    'unknown: the queue was seen empty only while enqueues continued',
     `0 0 invoke enqueue 1
      1 0 ok     enqueue
      2 0 invoke dequeue
@@ -34,7 +34,7 @@ const cases: readonly [name: string, history: string, verdict: string, summary: 
     /no later drain shows whether they are still queued/,
   ],
   [
-    'valid: what went in came out',
+    'valid: every enqueued element is dequeued',
     `${ACKNOWLEDGED_ENQUEUE}
      2 0 invoke dequeue
      3 0 ok     dequeue 1`,
@@ -42,7 +42,7 @@ const cases: readonly [name: string, history: string, verdict: string, summary: 
     /1 acknowledged element dequeued and none lost, 1 dequeued in total/,
   ],
   [
-    'valid: it came out in a drain',
+    'valid: a drain returns the enqueued element',
     `${ACKNOWLEDGED_ENQUEUE}
      2 0 invoke drain
      3 0 ok     drain [1]`,
@@ -50,7 +50,7 @@ const cases: readonly [name: string, history: string, verdict: string, summary: 
     /none lost/,
   ],
   [
-    'invalid: a drain, and it was never dequeued',
+    'invalid: an element is neither dequeued nor drained',
     `${ACKNOWLEDGED_ENQUEUE}
      2 0 invoke drain
      3 0 ok     drain []`,
@@ -58,13 +58,13 @@ const cases: readonly [name: string, history: string, verdict: string, summary: 
     /1 lost element \(1\)/,
   ],
   [
-    'unknown: it may still be in there',
+    'unknown: a missing element may still be in the queue',
     ACKNOWLEDGED_ENQUEUE,
     'unknown',
     /1 acknowledged element never dequeued; no later drain/,
   ],
   [
-    'unknown: added while the drain was under way',
+    'unknown: an element is enqueued during the drain',
     `0 1 invoke drain
      1 0 invoke enqueue 1
      2 0 ok     enqueue
@@ -81,7 +81,7 @@ const cases: readonly [name: string, history: string, verdict: string, summary: 
     /no later drain/,
   ],
   [
-    'unknown: a dequeue of unknown outcome may have taken it',
+    'unknown: a dequeue of unknown outcome may have taken the missing element',
     `${ACKNOWLEDGED_ENQUEUE}
      2 1 invoke dequeue
      3 1 info   dequeue
@@ -91,7 +91,7 @@ const cases: readonly [name: string, history: string, verdict: string, summary: 
     /dequeues with an unknown outcome may have removed them/,
   ],
   [
-    'invalid: but not two of them',
+    'invalid: one dequeue of unknown outcome cannot explain two missing elements',
     `${ACKNOWLEDGED_ENQUEUE}
      2 0 invoke enqueue 2
      3 0 ok     enqueue
@@ -115,7 +115,7 @@ const cases: readonly [name: string, history: string, verdict: string, summary: 
     /2 acknowledged elements never dequeued; dequeues/,
   ],
   [
-    'invalid: from nowhere',
+    'invalid: a dequeued element was never enqueued',
     `${ACKNOWLEDGED_ENQUEUE}
      2 0 invoke drain
      3 0 ok     drain [1,7]`,
@@ -123,7 +123,7 @@ const cases: readonly [name: string, history: string, verdict: string, summary: 
     /1 unexpected element \(7\)/,
   ],
   [
-    'invalid: before it was put in',
+    'invalid: an element is dequeued before its enqueue',
     `0 0 invoke dequeue
      1 0 ok     dequeue 1
      2 0 invoke enqueue 1
@@ -132,7 +132,7 @@ const cases: readonly [name: string, history: string, verdict: string, summary: 
     /1 unexpected element \(1\)/,
   ],
   [
-    'invalid: its enqueue failed',
+    'invalid: the element of a failed enqueue is dequeued',
     `${ACKNOWLEDGED_ENQUEUE}
      2 0 invoke enqueue 2
      3 0 fail   enqueue
@@ -142,7 +142,7 @@ const cases: readonly [name: string, history: string, verdict: string, summary: 
     /1 refused element \(2\)/,
   ],
   [
-    'valid: its enqueue is of unknown outcome',
+    'valid: the element of an enqueue of unknown outcome is dequeued',
     `${ACKNOWLEDGED_ENQUEUE}
      2 1 invoke enqueue 2
      3 1 info   enqueue
@@ -152,7 +152,7 @@ const cases: readonly [name: string, history: string, verdict: string, summary: 
     /2 dequeued in total, 1 recovered/,
   ],
   [
-    'valid: it came out twice',
+    'valid: an element is dequeued twice',
     `${ACKNOWLEDGED_ENQUEUE}
      2 0 invoke drain
      3 0 ok     drain [1,1]`,
@@ -180,14 +180,14 @@ const cases: readonly [name: string, history: string, verdict: string, summary: 
     /1 lost element/,
   ],
   [
-    'unknown: nothing went in',
+    'unknown: nothing is enqueued',
     `0 0 invoke drain
      1 0 ok     drain []`,
     'unknown',
     /no enqueue was acknowledged/,
   ],
   [
-    'unknown: a drain that is no list',
+    'unknown: the result of a drain is not a list',
     `0 0 invoke drain
      1 0 ok     drain 1`,
     'unknown',
@@ -206,7 +206,7 @@ describe('total-queue', () => {
     expect(result.summary).toMatch(summary);
   });
 
-  test('a duplicate dequeue is a violation only if the option asks for it', () => {
+  test('the total-queue check treats a duplicate dequeue as a violation only if the option asks for it', () => {
     const history = ops(`${ACKNOWLEDGED_ENQUEUE}
                          2 0 invoke drain
                          3 0 ok     drain [1,1,1]`);
@@ -242,10 +242,10 @@ const bagStep: StepFunction<{ readonly content: readonly Json[]; readonly mayTak
 ) => {
   if (f === 'enqueue') return { content: [...content, value!], mayTake };
   if (output === undefined) return { content, mayTake: mayTake + (f === 'drain' ? Infinity : 1) };
-  const taken = f === 'drain' ? (output.value as readonly Json[]) : [output.value ?? null];
-  if (f === 'dequeue' && taken[0] === null) return { content, mayTake };
+  const dequeuedValues = f === 'drain' ? (output.value as readonly Json[]) : [output.value ?? null];
+  if (f === 'dequeue' && dequeuedValues[0] === null) return { content, mayTake };
   const left = [...content];
-  for (const element of taken) {
+  for (const element of dequeuedValues) {
     const at = left.indexOf(element);
     if (at < 0) return ILLEGAL;
     left.splice(at, 1);
@@ -315,8 +315,8 @@ describe('properties of total-queue', () => {
           const content = drained.value as readonly Json[];
           // Skip histories with recovered or excused elements, where a missing element is not certainly lost.
           fc.pre(content.length > 0 && excused === 0 && recovered.count === 0);
-          const without = content.filter((_, at) => at !== pick % content.length);
-          const forgetful = [...history.slice(0, -1), { ...drained, value: without }];
+          const remainingContent = content.filter((_, at) => at !== pick % content.length);
+          const forgetful = [...history.slice(0, -1), { ...drained, value: remainingContent }];
           expect(judge(totalQueue(), forgetful).verdict, formatHistory(forgetful)).toBe('invalid');
         }),
         runs,

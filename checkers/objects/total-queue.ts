@@ -64,13 +64,13 @@ export function totalQueue(options: TotalQueueOptions = {}): Objects {
 interface Tally {
   readonly element: Json;
   /** The numbers of enqueues invoked and failed so far. */
-  attempted: number;
-  failed: number;
+  attemptedCount: number;
+  failedCount: number;
   /** The completion indices of the successful enqueues, in ascending order. */
-  readonly acknowledged: number[];
+  readonly acknowledgementIndices: number[];
   dequeuedCount: number;
   /** How often the value was dequeued before any enqueue. */
-  unexpected: number;
+  unexpectedCount: number;
   /** The largest amount by which dequeues exceeded attempted enqueues. */
   maxExcessDequeues: number;
 }
@@ -89,18 +89,18 @@ class TotalQueueJudge implements ObjectJudge<TotalQueueDetails> {
     this.#options = options;
   }
 
-  invoked(invocation: Op): void {
+  onInvocation(invocation: Op): void {
     if (invocation.f === 'dequeue') this.#dequeues++;
     else if (invocation.f === 'drain') this.#drains++;
-    else this.#tallyForEnqueue(invocation).attempted++;
+    else this.#tallyForEnqueue(invocation).attemptedCount++;
   }
 
-  completed(invocation: Op, completion: Op): void {
+  onCompletion(invocation: Op, completion: Op): void {
     const { f, type, index, value } = completion;
     if (f === 'enqueue') {
       const tally = this.#tallyForEnqueue(invocation);
-      if (type === 'ok') tally.acknowledged.push(index);
-      else if (type === 'fail') tally.failed++;
+      if (type === 'ok') tally.acknowledgementIndices.push(index);
+      else if (type === 'fail') tally.failedCount++;
       return;
     }
     if (type === 'info') return;
@@ -135,13 +135,13 @@ class TotalQueueJudge implements ObjectJudge<TotalQueueDetails> {
     const violations = this.#anomaliesOf(details, lost);
     if (violations.length > 0) return { ...invalidResultFields(violations), details };
     if (lost > 0) {
-      const many = `${formatCount(lost, 'acknowledged element')} never dequeued`;
-      return judgement('unknown', `${many}; dequeues with an unknown outcome may have removed them`);
+      const countText = `${formatCount(lost, 'acknowledged element')} never dequeued`;
+      return judgement('unknown', `${countText}; dequeues with an unknown outcome may have removed them`);
     }
     const remaining = this.#sumOverTallies((tally) => this.#remainingCopies(tally));
     if (remaining > 0) {
-      const many = `${formatCount(remaining, 'acknowledged element')} never dequeued`;
-      return judgement('unknown', `${many}; no later drain shows whether they are still queued`);
+      const countText = `${formatCount(remaining, 'acknowledged element')} never dequeued`;
+      return judgement('unknown', `${countText}; no later drain shows whether they are still queued`);
     }
     if (details.acknowledged === 0) return judgement('unknown', 'no enqueue was acknowledged');
     return judgement('valid', summaryOf(details));
@@ -155,8 +155,8 @@ class TotalQueueJudge implements ObjectJudge<TotalQueueDetails> {
   #recordDequeue(element: Json): void {
     const tally = this.#tallyFor(element);
     tally.dequeuedCount++;
-    if (tally.attempted === 0) tally.unexpected++;
-    tally.maxExcessDequeues = Math.max(tally.maxExcessDequeues, tally.dequeuedCount - tally.attempted);
+    if (tally.attemptedCount === 0) tally.unexpectedCount++;
+    tally.maxExcessDequeues = Math.max(tally.maxExcessDequeues, tally.dequeuedCount - tally.attemptedCount);
   }
 
   #tallyFor(element: Json): Tally {
@@ -165,11 +165,11 @@ class TotalQueueJudge implements ObjectJudge<TotalQueueDetails> {
     if (!tally) {
       tally = {
         element,
-        attempted: 0,
-        failed: 0,
-        acknowledged: [],
+        attemptedCount: 0,
+        failedCount: 0,
+        acknowledgementIndices: [],
         dequeuedCount: 0,
-        unexpected: 0,
+        unexpectedCount: 0,
         maxExcessDequeues: 0,
       };
       this.#tallies.set(id, tally);
@@ -178,13 +178,13 @@ class TotalQueueJudge implements ObjectJudge<TotalQueueDetails> {
   }
 
   /** Returns the minimum number of lost copies, by matching dequeues with the enqueues before the drain first. */
-  #lostCopies({ acknowledged, dequeuedCount }: Tally): number {
+  #lostCopies({ acknowledgementIndices, dequeuedCount }: Tally): number {
     const drained = this.#drainedAt ?? -1;
-    return Math.max(0, acknowledged.filter((index) => index < drained).length - dequeuedCount);
+    return Math.max(0, acknowledgementIndices.filter((index) => index < drained).length - dequeuedCount);
   }
 
   #remainingCopies(tally: Tally): number {
-    return Math.max(0, tally.acknowledged.length - tally.dequeuedCount) - this.#lostCopies(tally);
+    return Math.max(0, tally.acknowledgementIndices.length - tally.dequeuedCount) - this.#lostCopies(tally);
   }
 
   #sumOverTallies(count: (tally: Tally) => number): number {
@@ -205,43 +205,56 @@ class TotalQueueJudge implements ObjectJudge<TotalQueueDetails> {
 
   #buildDetails(): TotalQueueDetails {
     const tallies = [...this.#tallies.values()];
-    const those = (count: (tally: Tally) => number): TruncatedList<ElementCount> => {
+    const elementCounts = (count: (tally: Tally) => number): TruncatedList<ElementCount> => {
       const found = tallies.filter((tally) => count(tally) > 0);
       return toTruncatedList(found, (tally) => ({ element: tally.element, times: count(tally) }));
     };
     return {
-      attempted: this.#sumOverTallies(({ attempted }) => attempted),
-      acknowledged: this.#sumOverTallies(({ acknowledged }) => acknowledged.length),
+      attempted: this.#sumOverTallies(({ attemptedCount }) => attemptedCount),
+      acknowledged: this.#sumOverTallies(({ acknowledgementIndices }) => acknowledgementIndices.length),
       dequeued: this.#sumOverTallies(({ dequeuedCount }) => dequeuedCount),
-      lost: those((tally) => this.#lostCopies(tally)),
-      remaining: those((tally) => this.#remainingCopies(tally)),
-      unexpected: those(({ unexpected }) => unexpected),
-      refused: those(rejectedDequeueCount),
-      duplicated: those(duplicateDequeueCount),
-      recovered: those(recoveredDequeueCount),
+      lost: elementCounts((tally) => this.#lostCopies(tally)),
+      remaining: elementCounts((tally) => this.#remainingCopies(tally)),
+      unexpected: elementCounts(({ unexpectedCount }) => unexpectedCount),
+      refused: elementCounts(rejectedDequeueCount),
+      duplicated: elementCounts(duplicateDequeueCount),
+      recovered: elementCounts(recoveredDequeueCount),
       excused: this.#drains > 0 ? null : this.#dequeues,
       drained: this.#drainedAt ?? null,
     };
   }
 }
 
-function rejectedDequeueCount({ attempted, failed, dequeuedCount, unexpected }: Tally): number {
-  return attempted === failed ? dequeuedCount - unexpected : 0;
+function rejectedDequeueCount({
+  attemptedCount,
+  failedCount,
+  dequeuedCount,
+  unexpectedCount,
+}: Tally): number {
+  return attemptedCount === failedCount ? dequeuedCount - unexpectedCount : 0;
 }
 
 function duplicateDequeueCount({
-  attempted,
-  failed,
+  attemptedCount,
+  failedCount,
   dequeuedCount,
-  unexpected,
+  unexpectedCount,
   maxExcessDequeues,
 }: Tally): number {
-  if (attempted === failed) return 0;
-  return Math.max(0, Math.max(maxExcessDequeues, dequeuedCount - (attempted - failed)) - unexpected);
+  if (attemptedCount === failedCount) return 0;
+  return Math.max(
+    0,
+    Math.max(maxExcessDequeues, dequeuedCount - (attemptedCount - failedCount)) - unexpectedCount,
+  );
 }
 
-function recoveredDequeueCount({ attempted, failed, acknowledged, dequeuedCount }: Tally): number {
-  return Math.max(0, Math.min(dequeuedCount, attempted - failed) - acknowledged.length);
+function recoveredDequeueCount({
+  attemptedCount,
+  failedCount,
+  acknowledgementIndices,
+  dequeuedCount,
+}: Tally): number {
+  return Math.max(0, Math.min(dequeuedCount, attemptedCount - failedCount) - acknowledgementIndices.length);
 }
 
 function summaryOf({ acknowledged, dequeued, recovered, duplicated }: TotalQueueDetails): string {

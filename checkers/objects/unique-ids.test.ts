@@ -8,7 +8,7 @@ import { uniqueIds, type UniqueIdsDetails } from './unique-ids.ts';
 
 const cases: readonly [name: string, history: string, verdict: string, summary: RegExp][] = [
   [
-    'valid: all distinct',
+    'valid: all IDs are distinct',
     `0 0 invoke generate
      1 1 invoke generate
      2 0 ok     generate 1
@@ -17,7 +17,7 @@ const cases: readonly [name: string, history: string, verdict: string, summary: 
     /2 ids, all distinct/,
   ],
   [
-    'invalid: one twice',
+    'invalid: an ID is generated twice',
     `0 0 invoke generate
      1 0 ok     generate 1
      2 1 invoke generate
@@ -26,7 +26,7 @@ const cases: readonly [name: string, history: string, verdict: string, summary: 
     /1 id generated more than once: id 1 was returned 2 times \(ops 1, 3\)/,
   ],
   [
-    'valid: what failed and what is unknown gave nothing out',
+    'valid: failed requests and those of unknown outcome generate no ID',
     `0 0 invoke generate
      1 0 fail   generate 1
      2 0 invoke generate
@@ -36,7 +36,7 @@ const cases: readonly [name: string, history: string, verdict: string, summary: 
     'valid',
     /1 id, all distinct/,
   ],
-  ['unknown: none', '0 0 invoke generate', 'unknown', /no id was generated/],
+  ['unknown: no ID is generated', '0 0 invoke generate', 'unknown', /no id was generated/],
   [
     'unknown: an answer without an id',
     `0 0 invoke generate

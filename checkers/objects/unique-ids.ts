@@ -57,11 +57,11 @@ class UniqueIdsJudge implements ObjectJudge<UniqueIdsDetails> {
   #attemptCount = 0;
   #acknowledgedCount = 0;
 
-  invoked(): void {
+  onInvocation(): void {
     this.#attemptCount++;
   }
 
-  completed(_invocation: Op, completion: Op): void {
+  onCompletion(_invocation: Op, completion: Op): void {
     if (completion.type !== 'ok') return;
     const { value: id, index, process, node } = completion;
     if (id === undefined || id === null) throw new MalformedOpError(completion, 'expected an id');

@@ -40,16 +40,16 @@ export class Answers implements Checker {
   }
 
   finish(): CheckResult {
-    const never = [...this.#neverSucceeded].filter(([f]) => !this.#succeededFunctions.has(f));
-    const wrong = toTruncatedList(this.#wrongAnswers, ({ index, node, error = '' }) => ({
+    const neverSucceeded = [...this.#neverSucceeded].filter(([f]) => !this.#succeededFunctions.has(f));
+    const wrongAnswers = toTruncatedList(this.#wrongAnswers, ({ index, node, error = '' }) => ({
       index,
       node: node ?? null,
       what: error.slice(WRONG_ANSWER.length),
     }));
     const details: AnswersDetails = {
       answered: this.#answeredCount,
-      wrong,
-      never: Object.fromEntries(never.map(([f, error]) => [f, error ?? 'no answer'])),
+      wrong: wrongAnswers,
+      never: Object.fromEntries(neverSucceeded.map(([f, error]) => [f, error ?? 'no answer'])),
     };
     const result = (verdict: CheckResult['verdict'], summary: string): CheckResult => ({
       checker: 'answers',
@@ -57,12 +57,12 @@ export class Answers implements Checker {
       summary,
       details,
     });
-    const [first] = wrong.first;
+    const [first] = wrongAnswers.first;
     if (first !== undefined) {
-      const more = wrong.count > 1 ? `, and ${wrong.count - 1} more` : '';
-      return result('invalid', `${first.node ?? 'a node'} ${first.what} (op ${first.index})${more}`);
+      const moreSuffix = wrongAnswers.count > 1 ? `, and ${wrongAnswers.count - 1} more` : '';
+      return result('invalid', `${first.node ?? 'a node'} ${first.what} (op ${first.index})${moreSuffix}`);
     }
-    const [untested] = never;
+    const [untested] = neverSucceeded;
     if (untested !== undefined) {
       const [f, error = 'no answer'] = untested;
       return result('unknown', `no \`${f}\` ever succeeded; last error: ${error}`);

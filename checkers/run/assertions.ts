@@ -73,7 +73,7 @@ export class Assertions implements Checker {
         summary: `none of the program's ${evaluated.size} evaluated assertions failed`,
         details,
       };
-    const more = failed.size > 1 ? `, and ${failed.size - 1} more` : '';
+    const moreSuffix = failed.size > 1 ? `, and ${failed.size - 1} more` : '';
     const anomalies = firstOfEachKind(
       details.failed.map((failure) => ({
         kind: anomalyKindFromOutput(failureText({ ...failure, location: null })),
@@ -83,7 +83,7 @@ export class Assertions implements Checker {
     return {
       checker: 'assertions',
       verdict: 'invalid',
-      summary: failureText(first) + more,
+      summary: failureText(first) + moreSuffix,
       anomalies,
       details,
     };

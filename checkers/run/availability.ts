@@ -48,7 +48,7 @@ export type WindowDetails = PeriodOutcomes & {
 interface Segment {
   readonly faults: ReadonlySet<Fault>;
   readonly from: number;
-  until: number;
+  endTime: number;
   readonly functions: FunctionNameMap<Counts>;
 }
 
@@ -70,7 +70,7 @@ export class Availability implements Checker {
 
   push(op: Op): void {
     const segment = this.#currentSegment ?? this.#startSegment(op.time);
-    segment.until = op.time;
+    segment.endTime = op.time;
     if (isClientOp(op)) return this.#recordClientOp(op, segment);
     this.#pauses.push(op);
     if (this.#recordFaultOp(op)) this.#startSegment(op.time);
@@ -78,19 +78,19 @@ export class Availability implements Checker {
 
   finish(): CheckResult {
     const faults = this.#faultLog.faults.filter(wasActive);
-    const served = (filter: (segment: Segment) => boolean): PeriodOutcomes =>
+    const outcomesWhere = (filter: (segment: Segment) => boolean): PeriodOutcomes =>
       sum(this.#segments.filter(filter), this.#pauses);
     const details: AvailabilityDetails = {
       windows: faults.map((fault) =>
         this.#windowDetails(
           fault,
-          served((segment) => segment.faults.has(fault)),
+          outcomesWhere((segment) => segment.faults.has(fault)),
         ),
       ),
-      inside: served((segment) => [...segment.faults].some(wasActive)),
-      outside: served((segment) => ![...segment.faults].some(wasActive)),
+      inside: outcomesWhere((segment) => [...segment.faults].some(wasActive)),
+      outside: outcomesWhere((segment) => ![...segment.faults].some(wasActive)),
     };
-    const others = [...this.#faultLog.unrecognized];
+    const others = [...this.#faultLog.unrecognizedActions];
     const note = others.length === 0 ? '' : `; not counted as faults: ${others.join(', ')}`;
     return { checker: 'availability', verdict: 'valid', summary: summaryOf(details) + note, details };
   }
@@ -99,9 +99,9 @@ export class Availability implements Checker {
   #recordFaultOp(op: Op): boolean {
     const fault = this.#faultLog.push(op);
     if (!fault) return false;
-    const over = fault.until !== undefined || fault.outcome === 'skipped' || fault.outcome === 'failed';
-    if (over === !this.#activeFaults.has(fault)) return false;
-    if (over) this.#activeFaults.delete(fault);
+    const hasEnded = fault.endTime !== undefined || fault.outcome === 'skipped' || fault.outcome === 'failed';
+    if (hasEnded === !this.#activeFaults.has(fault)) return false;
+    if (hasEnded) this.#activeFaults.delete(fault);
     else {
       this.#activeFaults.add(fault);
       this.#faultsAwaitingSuccess.add(fault);
@@ -138,26 +138,26 @@ export class Availability implements Checker {
     const segment = {
       faults: new Set(this.#activeFaults),
       from: time,
-      until: time,
+      endTime: time,
       functions: new FunctionNameMap(noCounts),
     };
     this.#segments.push(segment);
     return (this.#currentSegment = segment);
   }
 
-  #windowDetails(fault: Fault, served: PeriodOutcomes): WindowDetails {
+  #windowDetails(fault: Fault, servedOutcomes: PeriodOutcomes): WindowDetails {
     const firstOk = this.#firstOk.get(fault);
     return {
       fault: fault.name,
       lane: fault.lane,
       parameters: fault.parameters,
       targets: fault.targets,
-      observed: fault.observed ?? null,
+      observed: fault.tookEffect ?? null,
       from: fault.from,
       started: displayedStartTime(fault),
-      until: fault.until ?? null,
+      until: fault.endTime ?? null,
       firstOk: firstOk === undefined ? null : this.#activeTimeBetween(fault.from, firstOk) / 1e6,
-      ...served,
+      ...servedOutcomes,
     };
   }
 }
@@ -166,8 +166,8 @@ function sum(segments: readonly Segment[], pauses: WorkloadPauses): PeriodOutcom
   const total = { ok: 0, fail: 0, info: 0, seconds: 0 };
   const functions = new Map<string, Counts>();
   for (const segment of segments) {
-    const { from, until, functions: ended } = segment;
-    total.seconds += (until - from - pauses.pausedBetween(from, until)) / 1e9;
+    const { from, endTime, functions: ended } = segment;
+    total.seconds += (endTime - from - pauses.pausedBetween(from, endTime)) / 1e9;
     for (const [f, outcomes] of ended.entries) {
       const sums = functions.get(f) ?? noCounts();
       functions.set(f, sums);

@@ -11,9 +11,9 @@ export function mayAffect({ targets }: Fault, needed: readonly string[]): boolea
 /** Returns one warning for each type of fault that never reached a needed node. */
 export function bystanderWarnings(faults: readonly Fault[], needed: readonly string[]): readonly string[] {
   return [...new Set(faults.map(({ name }) => name))].flatMap((name) => {
-    const alike = faults.filter((fault) => fault.name === name);
-    if (alike.some((fault) => mayAffect(fault, needed))) return [];
-    const hit = [...new Set(alike.flatMap(({ targets }) => nodesOf(targets)))].join(', ');
+    const sameNamedFaults = faults.filter((fault) => fault.name === name);
+    if (sameNamedFaults.some((fault) => mayAffect(fault, needed))) return [];
+    const hit = [...new Set(sameNamedFaults.flatMap(({ targets }) => nodesOf(targets)))].join(', ');
     return `no ${name} reached a node that clients depend on (${needed.join(', ')}), only ${hit}; set the fault's \`target\``;
   });
 }

@@ -91,10 +91,10 @@ const ANY_HEADING = new RegExp(FORMATS.map(({ heading }) => heading.source).join
 /** Returns the first report of each template in a program's output. Reads the lines once, in constant memory. */
 export function crashReportsIn(output: Iterable<string>): readonly CrashReport[] {
   const reports = new Map<string, CrashReport>();
-  const open: { readonly heading: string; readonly line: number; readonly following: string[] }[] = [];
+  const open: { readonly heading: string; readonly line: number; readonly followingLines: string[] }[] = [];
   const closeFirst = (): void => {
-    const { heading, line, following } = open.shift()!;
-    const cause = FORMATS.find((format) => format.heading.test(heading))!.cause(heading, following);
+    const { heading, line, followingLines } = open.shift()!;
+    const cause = FORMATS.find((format) => format.heading.test(heading))!.cause(heading, followingLines);
     if (cause === undefined) return;
     const text = formatLogLine(cause.trim());
     const template = anomalyKindFromOutput(text);
@@ -105,10 +105,11 @@ export function crashReportsIn(output: Iterable<string>): readonly CrashReport[]
   for (const raw of output) {
     line++;
     const text = raw.includes('\u001b') ? stripVTControlCharacters(raw) : raw;
-    for (const { following } of open) following.push(text);
-    if (open[0]?.following.length === CONTEXT_LINES) closeFirst();
+    for (const { followingLines } of open) followingLines.push(text);
+    if (open[0]?.followingLines.length === CONTEXT_LINES) closeFirst();
     const heading = text.slice(0, MAX_HEADING_LENGTH).trimEnd();
-    if (reports.size < MAX_REPORTS && ANY_HEADING.test(heading)) open.push({ heading, line, following: [] });
+    if (reports.size < MAX_REPORTS && ANY_HEADING.test(heading))
+      open.push({ heading, line, followingLines: [] });
   }
   while (open.length > 0) closeFirst();
   return [...reports.values()];

@@ -77,7 +77,9 @@ test('a crashed thread is a finding although its node keeps running', () => {
 
 test('a panic that ends a node, or that logPattern matches, is not reported a second time', () => {
   expect(check([exit('it exited with code 2: panic: a')], withOutputLog('panic: a')).kinds).toHaveLength(1);
-  expect(check([successfulGet], { ...withOutputLog('panic: a'), reported: /^panic/ }).verdict).toBe('valid');
+  expect(check([successfulGet], { ...withOutputLog('panic: a'), reportedPattern: /^panic/ }).verdict).toBe(
+    'valid',
+  );
 });
 
 test.each<[string, readonly Line[], string]>([

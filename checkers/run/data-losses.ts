@@ -23,7 +23,7 @@ export type NodeLoss = {
 /** `time` is when the fault was requested, in ns. */
 export type TimedLoss = NodeLoss & { readonly time: number };
 
-const MAX_LISTED = 3;
+const MAX_LISTED_FILES = 3;
 
 /** Reads the `lost` member of a fault's evidence. */
 export function parseLosses(evidence: Json): readonly NodeLoss[] {
@@ -61,12 +61,14 @@ export function hasLostData({ files, names }: NodeLoss): boolean {
 /** Describes what a crash undid, such as `640 bytes of log, rename a to b`, or `nothing`. */
 export function describeLostWrites(loss: NodeLoss): string {
   const { files, names } = loss;
-  const moreFiles = loss.moreFiles + Math.max(0, files.length - MAX_LISTED);
-  const moreNames = loss.moreNames + Math.max(0, names.length - MAX_LISTED);
+  const moreFiles = loss.moreFiles + Math.max(0, files.length - MAX_LISTED_FILES);
+  const moreNames = loss.moreNames + Math.max(0, names.length - MAX_LISTED_FILES);
   const parts = [
-    ...files.slice(0, MAX_LISTED).map(({ file, bytes }) => `${countWithNoun(bytes, 'byte')} of ${file}`),
+    ...files
+      .slice(0, MAX_LISTED_FILES)
+      .map(({ file, bytes }) => `${countWithNoun(bytes, 'byte')} of ${file}`),
     ...(moreFiles > 0 ? [`data of ${countWithNoun(moreFiles, 'more file')}`] : []),
-    ...names.slice(0, MAX_LISTED).map((change) => `“${change}”`),
+    ...names.slice(0, MAX_LISTED_FILES).map((change) => `“${change}”`),
     ...(moreNames > 0 ? [countWithNoun(moreNames, 'more name change')] : []),
   ];
   return parts.join(', ') || 'nothing';

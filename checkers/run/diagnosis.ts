@@ -12,7 +12,7 @@ const MAX_LINE_LENGTH = 200;
 
 interface NodeStatuses {
   /** The role and term of the last status, or the state of a node that has never reported one. */
-  readonly last: string;
+  readonly lastStatusText: string;
   readonly hasReported: boolean;
 }
 
@@ -29,11 +29,17 @@ export class Diagnosis {
     const { node, state, status } = sample;
     if (status === undefined) {
       if (this.#nodes.get(node)?.hasReported !== true)
-        this.#nodes.set(node, { last: state === 'up' ? 'without a status' : state, hasReported: false });
+        this.#nodes.set(node, {
+          lastStatusText: state === 'up' ? 'without a status' : state,
+          hasReported: false,
+        });
       return;
     }
     const { role, term, commit, leader } = status;
-    this.#nodes.set(node, { last: term === undefined ? role : `${role} in term ${term}`, hasReported: true });
+    this.#nodes.set(node, {
+      lastStatusText: term === undefined ? role : `${role} in term ${term}`,
+      hasReported: true,
+    });
     if (term !== undefined) this.#terms.add(term);
     if (commit !== undefined) this.#commits.add(commit);
     this.#hasLeader ||= leader !== null;
@@ -46,8 +52,8 @@ export class Diagnosis {
   #statusSentence(): readonly string[] {
     const nodes = [...this.#nodes].sort(([a], [b]) => a.localeCompare(b, 'en', { numeric: true }));
     if (!nodes.some(([, { hasReported }]) => hasReported)) return [];
-    const groups = [...new Set(nodes.map(([, { last }]) => last))].map((text) => {
-      const names = nodes.filter(([, { last }]) => last === text).map(([node]) => node);
+    const groups = [...new Set(nodes.map(([, { lastStatusText }]) => lastStatusText))].map((text) => {
+      const names = nodes.filter(([, { lastStatusText }]) => lastStatusText === text).map(([node]) => node);
       return `${joinWithAnd(names)} ${formatLogLine(text)}`;
     });
     return [`last statuses: ${groups.join('; ')}${this.#conclusionText()}`];

@@ -37,8 +37,8 @@ export interface ExitContext {
 export function isCrash(exit: Exit, { faults, hasServed, isRestartDisturbed }: ExitContext): boolean {
   const { node, how, reason } = exit;
   if (EXTERNAL_CAUSE.test(reason)) return false;
-  const isDiskSuspect = ({ mayHalt, until }: Fault): boolean =>
-    mayHalt.includes(node) && (how === 'halted' || until === undefined);
+  const isDiskSuspect = ({ mayHalt, endTime }: Fault): boolean =>
+    mayHalt.includes(node) && (how === 'halted' || endTime === undefined);
   if (faults.some(isDiskSuspect)) return false;
   const [, , signal = '', cause = ''] = EXIT_PATTERN.exec(reason) ?? [];
   if (FATAL_SIGNALS.includes(signal) || isCrashReport(cause)) return true;

@@ -15,7 +15,7 @@ export interface ProofSpan {
   /** The invocation of the proof's earliest operation. */
   readonly from: number;
   /** The completion that revealed the violation. */
-  readonly completed: number;
+  readonly completionIndex: number;
   /** The node that gave the impossible answer, if a single answer is to blame. */
   readonly answeredBy?: string | undefined;
   /** The node whose status revealed the violation. A line can be read after the node has stopped. */
@@ -100,78 +100,86 @@ export function stopKindOf({ name, evidence }: Fault): (typeof STOP_KINDS)[numbe
 }
 
 function hasStarted(fault: Fault): fault is StartedFault {
-  const failedAction = fault.name === 'do' && fault.observed === false;
-  return wasActive(fault) && fault.started !== undefined && !fault.idle && !failedAction;
+  const failedAction = fault.name === 'do' && fault.tookEffect === false;
+  return wasActive(fault) && fault.started !== undefined && !fault.isIdle && !failedAction;
 }
 
 function overlapsProof(fault: StartedFault, span: ProofSpan): boolean {
-  const { from, completed, answeredBy = span.reportedBy } = span;
-  const stopping = fault.stopping?.index ?? Infinity;
-  if (fault.started.index > completed) return false;
+  const { from, completionIndex, answeredBy = span.reportedBy } = span;
+  const stopping = fault.stopInvocation?.index ?? Infinity;
+  if (fault.started.index > completionIndex) return false;
   if (stopping < from && !PERMANENT_FAULTS.includes(fault.name)) return false;
   // Ignore a stop or pause of the responding node that lasted until the response arrived: the node must have responded
   // before the fault.
   const silences = STOP_FAULTS.includes(fault.name) || fault.name === 'pause';
   const hitsAnswer = answeredBy !== undefined && targetsOf(fault).includes(answeredBy);
-  return !(silences && hitsAnswer && stopping > completed);
+  return !(silences && hitsAnswer && stopping > completionIndex);
 }
 
-function describeFault(fault: StartedFault, all: readonly StartedFault[], span: ProofSpan): string {
-  const { name, started, about } = fault;
+function describeFault(fault: StartedFault, startedFaults: readonly StartedFault[], span: ProofSpan): string {
+  const { name, started, description: about } = fault;
   const targets = targetsOf(fault);
   const detail = about === undefined || about === targets.join(' ') ? '' : ` (${about})`;
   if (targets.length === 0) {
-    const what = Object.hasOwn(NETWORK_FAULT_PHRASES, name)
+    const description = Object.hasOwn(NETWORK_FAULT_PHRASES, name)
       ? NETWORK_FAULT_PHRASES[name]
       : `A ${name} fault was active`;
-    return `${what} ${formatPeriod(fault)}${detail}.`;
+    return `${description} ${formatPeriod(fault)}${detail}.`;
   }
   const isOne = targets.length === 1;
-  const who =
+  const subject =
     isOne && targets[0] === span.answeredBy ? `${targets[0]}, which gave this answer,` : joinWithAnd(targets);
   if (STOP_FAULTS.includes(name)) {
-    const how = { shutdown: 'had been shut down', crash: 'had been killed', 'power-loss': 'had lost power' }[
-      stopKindOf(fault)!
-    ];
-    return `${who} ${how} by ${formatTime(started)}${detail}${describeRestart(fault, all, isOne)}.`;
+    const stopPhrase = {
+      shutdown: 'had been shut down',
+      crash: 'had been killed',
+      'power-loss': 'had lost power',
+    }[stopKindOf(fault)!];
+    return `${subject} ${stopPhrase} by ${formatTime(started)}${detail}${describeRestart(fault, startedFaults, isOne)}.`;
   }
-  if (name === 'flip') return `${who} had a bit flipped on disk by ${formatTime(started)}.`;
+  if (name === 'flip') return `${subject} had a bit flipped on disk by ${formatTime(started)}.`;
   if (name === 'do') {
     const action = about === undefined ? 'an action' : `the action ${about.split(' on ')[0]}`;
-    return `${who} had run ${action} by ${formatTime(started)}.`;
+    return `${subject} had run ${action} by ${formatTime(started)}.`;
   }
   const state = Object.hasOwn(NODE_FAULT_PHRASES, name)
     ? NODE_FAULT_PHRASES[name]![isOne ? 0 : 1]
     : `had a ${name} fault`;
-  return `${who} ${state} ${formatPeriod(fault)}${detail}.`;
+  return `${subject} ${state} ${formatPeriod(fault)}${detail}.`;
 }
 
 /**
  * Describes the restart after a crash. Omits the restart if it failed, or if another fault kept one of the nodes down.
  */
-function describeRestart(fault: StartedFault, all: readonly StartedFault[], isOne: boolean): string {
-  const { stopping } = fault;
-  if (stopping === undefined || (fault.outcome === 'stopped' && !fault.undone)) return '';
+function describeRestart(
+  fault: StartedFault,
+  startedFaults: readonly StartedFault[],
+  isOne: boolean,
+): string {
+  const { stopInvocation } = fault;
+  if (stopInvocation === undefined || (fault.outcome === 'stopped' && !fault.isUndone)) return '';
   const targets = targetsOf(fault);
   const after = memberOf(fault.evidence, 'after');
   const stayedDown = targets.some((node) => memberOf(after, node) === 'down');
-  const isHeld = all.some(
+  const isHeld = startedFaults.some(
     (other) =>
       other !== fault &&
       STOP_FAULTS.includes(other.name) &&
-      other.index < stopping.index &&
-      (other.stopping?.index ?? Infinity) > stopping.index &&
+      other.index < stopInvocation.index &&
+      (other.stopInvocation?.index ?? Infinity) > stopInvocation.index &&
       targetsOf(other).some((node) => targets.includes(node)),
   );
   if (stayedDown || isHeld) return '';
   const at =
-    formatTime(stopping) === formatTime(fault.started) ? 'immediately' : `at ${formatTime(stopping)}`;
+    formatTime(stopInvocation) === formatTime(fault.started)
+      ? 'immediately'
+      : `at ${formatTime(stopInvocation)}`;
   return ` and ${isOne ? 'was' : 'were'} started again ${at}`;
 }
 
-function formatPeriod({ started, stopping }: StartedFault): string {
-  if (stopping === undefined) return `from ${formatTime(started)} on`;
-  const [from, until] = [formatTime(started), formatTime(stopping)];
+function formatPeriod({ started, stopInvocation }: StartedFault): string {
+  if (stopInvocation === undefined) return `from ${formatTime(started)} on`;
+  const [from, until] = [formatTime(started), formatTime(stopInvocation)];
   return from === until ? `for an instant at ${from}` : `from ${from} to ${until}`;
 }
 

@@ -2,7 +2,7 @@
  * Collects the faults of a history, including those of Jepsen's nemesis. Each lane (`nemesis-0`, `nemesis-1`, …, and
  * `nemesis-hand` for manual faults) records `<fault>.start` and `<fault>.stop`, each as an invocation and a completion.
  *
- * A fault may be active from `from` to `until`. It is certainly active from `started` to `stopping`. Every view that
+ * A fault may be active from `from` to `endTime`. It is certainly active from `started` to `stopInvocation`. Every view that
  * shows a start time uses `displayedStartTime`.
  */
 import type { Json, Op } from '../../history/op.ts';
@@ -26,22 +26,22 @@ export interface Fault {
   /** The start's completion, or the earlier point (`since`) at which the host saw the fault take effect. */
   started?: OpPosition;
   /** The stop's invocation. */
-  stopping?: OpPosition;
+  stopInvocation?: OpPosition;
   /** The nemesis's short description, such as `n1 | n2 n3`. */
-  about?: string;
+  description?: string;
   /** Time of the stop's completion. */
-  until: number | undefined;
+  endTime: number | undefined;
   outcome: FaultOutcome;
   targets: Json;
   /** Whether the fault took effect. Undefined until that is recorded. */
-  observed: boolean | undefined;
+  tookEffect: boolean | undefined;
   /** True if the fault had nothing to act on. */
-  idle: boolean;
+  isIdle: boolean;
   /** Nodes that are allowed to halt because of the fault. */
   mayHalt: readonly Json[];
   /** True if the stop succeeded. */
-  undone: boolean;
-  /** The measurements behind `observed`; null if none were recorded. */
+  isUndone: boolean;
+  /** The measurements behind `tookEffect`; null if none were recorded. */
   evidence: Json;
   /** The error, or the reason for skipping the fault. */
   problem: string | undefined;
@@ -61,7 +61,7 @@ export class FaultLog {
   readonly #activeFaults = new Map<string, Fault>();
   readonly #jepsenNemesis = new JepsenNemesis();
   /** Actions of Jepsen's nemesis that are not among `faults`. */
-  readonly unrecognized: ReadonlySet<string> = this.#jepsenNemesis.unrecognized;
+  readonly unrecognizedActions: ReadonlySet<string> = this.#jepsenNemesis.unrecognizedActions;
 
   /** Returns the fault that the op belongs to, if any. */
   push(op: Op): Fault | undefined {
@@ -78,7 +78,7 @@ export class FaultLog {
     const fault = this.#activeFaults.get(lane);
     if (!fault) return undefined;
     if (op.type === 'invoke') {
-      fault.stopping = { index: op.index, time: op.time };
+      fault.stopInvocation = { index: op.index, time: op.time };
       return fault;
     }
     if (phase[2] === 'start') this.#onStarted(fault, op);
@@ -93,13 +93,13 @@ export class FaultLog {
       parameters: op.value ?? null,
       index: op.index,
       from: op.time,
-      until: undefined,
+      endTime: undefined,
       outcome: 'starting',
       targets: null,
-      observed: undefined,
-      idle: false,
+      tookEffect: undefined,
+      isIdle: false,
       mayHalt: [],
-      undone: false,
+      isUndone: false,
       evidence: null,
       problem: undefined,
     };
@@ -114,8 +114,8 @@ export class FaultLog {
     const [index, time] = ['index', 'time'].map((name) => getProperty(getProperty(op.value, 'since'), name));
     const isBackdated = typeof index === 'number' && typeof time === 'number';
     fault.started = isBackdated ? { index, time } : { index: op.index, time: op.time };
-    const about = getProperty(op.value, 'about');
-    if (typeof about === 'string') fault.about = about;
+    const description = getProperty(op.value, 'about');
+    if (typeof description === 'string') fault.description = description;
     const mayHalt = getProperty(op.value, 'mayHalt');
     if (Array.isArray(mayHalt)) fault.mayHalt = mayHalt;
     fault.problem = op.error ?? (typeof skipped === 'string' ? skipped : undefined);
@@ -126,8 +126,8 @@ export class FaultLog {
 
   #onStopped(fault: Fault, op: Op): void {
     fault.outcome = 'stopped';
-    fault.until = op.time;
-    fault.undone = op.type === 'ok';
+    fault.endTime = op.time;
+    fault.isUndone = op.type === 'ok';
     fault.problem = op.error;
     fault.targets = getProperty(op.value, 'targets') ?? fault.targets;
     this.#recordObservation(fault, op);
@@ -136,9 +136,9 @@ export class FaultLog {
 
   #recordObservation(fault: Fault, op: Op): void {
     const observed = getProperty(op.value, 'observed');
-    if (observed !== undefined) fault.observed = observed === true;
+    if (observed !== undefined) fault.tookEffect = observed === true;
     fault.evidence = getProperty(op.value, 'evidence') ?? fault.evidence;
-    if (getProperty(op.value, 'idle') === true) fault.idle = true;
+    if (getProperty(op.value, 'idle') === true) fault.isIdle = true;
   }
 }
 

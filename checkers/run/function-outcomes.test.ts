@@ -5,12 +5,12 @@ import { NonVacuity, type PlannedWorkload } from './non-vacuity.ts';
 
 type Call = Pick<Op, 'f' | 'type' | 'error' | 'node'> & { readonly value?: Json };
 
-const ok = (f: string, more: Partial<Call> = {}): Call => ({ f, type: 'ok', ...more });
-const failed = (f: string, error: string, more: Partial<Call> = {}): Call => ({
+const ok = (f: string, overrides: Partial<Call> = {}): Call => ({ f, type: 'ok', ...overrides });
+const failed = (f: string, error: string, overrides: Partial<Call> = {}): Call => ({
   f,
   type: 'fail',
   error,
-  ...more,
+  ...overrides,
 });
 const BUSY_MACHINE_OP = {
   process: 'host',
@@ -88,16 +88,16 @@ describe('a function that never succeeded', () => {
 });
 
 describe('too few operations', () => {
-  const few = [ok('put'), ok('put')];
+  const fewCalls = [ok('put'), ok('put')];
 
   test("a run's shortage of operations is attributed to machine load if there is no other cause", () => {
-    expect(check(few, {}, 10).summary).toContain('too busy');
+    expect(check(fewCalls, {}, 10).summary).toContain('too busy');
   });
 
   test.each([
-    ['errors', check([...few, ...Array<Call>(9).fill(failed('put', 'no quorum'))], {}, 10), 'no quorum'],
+    ['errors', check([...fewCalls, ...Array<Call>(9).fill(failed('put', 'no quorum'))], {}, 10), 'no quorum'],
     ['a broken client', check([failed('put', 'no such module')], {}, 10), 'no such module'],
-    ['the plan', check(few, { operations: 5 }, 10), 'allow only 5 operations'],
+    ['the plan', check(fewCalls, { operations: 5 }, 10), 'allow only 5 operations'],
   ])(
     "a run's shortage of operations is not attributed to machine load if the cause is %s",
     (_, { summary, details }, cause) => {

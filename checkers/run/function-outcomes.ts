@@ -52,14 +52,14 @@ export class ErrorCounts {
 }
 
 class Tally {
-  invoked = 0;
+  invokedCount = 0;
   hasSucceeded = false;
   firstFailure: number | undefined;
   readonly errors = new ErrorCounts();
 
   add({ type, error, time }: Op): void {
     if (this.hasSucceeded) return;
-    if (type === 'invoke') this.invoked++;
+    if (type === 'invoke') this.invokedCount++;
     else if (type === 'ok') this.hasSucceeded = true;
     else {
       this.errors.add(error);
@@ -95,10 +95,10 @@ export class FunctionOutcomes {
       ([kind, tally]) => [`txn with ${STEP_NAMES.get(kind) ?? `a step ${kind}`}`, tally] as const,
     );
     return [...this.#functions, ...steps]
-      .filter(([, { hasSucceeded, invoked }]) => !hasSucceeded && invoked > 0)
-      .map(([name, { invoked, errors, firstFailure }]) => ({
+      .filter(([, { hasSucceeded, invokedCount }]) => !hasSucceeded && invokedCount > 0)
+      .map(([name, { invokedCount, errors, firstFailure }]) => ({
         name,
-        invoked,
+        invoked: invokedCount,
         error: errors.mostCommon(),
         firstFailure,
       }))

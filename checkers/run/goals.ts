@@ -50,14 +50,14 @@ export class GoalsChecker implements Checker {
   }
 
   finish(): CheckResult {
-    const each = (count: number): number => Math.round((100 * count) / this.#operations) / 100;
+    const perOperation = (count: number): number => Math.round((100 * count) / this.#operations) / 100;
     const traffic = this.#operations === 0 ? undefined : parseTraffic(this.#traffic);
     const types = Object.fromEntries(
-      Object.entries(traffic?.types ?? {}).map(([type, count]) => [type, each(count)]),
+      Object.entries(traffic?.types ?? {}).map(([type, count]) => [type, perOperation(count)]),
     );
     const reached = this.#convergence?.finish().details as ConvergenceDetails | null | undefined;
     const found = {
-      messagesPerOp: traffic ? each(traffic.messages) : null,
+      messagesPerOp: traffic ? perOperation(traffic.messages) : null,
       types,
       stable: reached?.latency ?? null,
       // Operations that an early end cut off have neither succeeded nor failed.
@@ -97,7 +97,7 @@ interface GoalResult {
 
 /** Returns undefined if there is neither a measurement nor a goal. */
 function atMost(
-  what: string,
+  metric: string,
   found: number | null | undefined,
   goal: number | undefined,
   unit: string,
@@ -106,14 +106,15 @@ function atMost(
   if (!isKnown && goal === undefined) return undefined;
   const isMet = goal === undefined || (isKnown && found <= goal);
   const amount = isKnown ? `${Math.round(found * 10) / 10}${unit}` : 'unknown';
-  const asked =
+  const goalText =
     goal === undefined
       ? ''
       : isMet
         ? `, within the limit of ${goal}${unit}`
         : `, over the limit of ${goal}${unit}`;
-  const text = what === 'messages per operation' ? `${amount} ${what}${asked}` : `${what} ${amount}${asked}`;
-  return { goal: what, text, isMet, isKnown };
+  const text =
+    metric === 'messages per operation' ? `${amount} ${metric}${goalText}` : `${metric} ${amount}${goalText}`;
+  return { goal: metric, text, isMet, isKnown };
 }
 
 function atLeast(found: number | null, goal: number | undefined): GoalResult | undefined {

@@ -45,7 +45,7 @@ const NON_FAULT_ACTIONS = /^(?:check|log|sleep|status|wait)\b/;
 /** Takes the ops of a history in order. */
 export class JepsenNemesis {
   /** Actions that may be faults, but whose beginning and end are not known. */
-  readonly unrecognized = new Set<string>();
+  readonly unrecognizedActions = new Set<string>();
   /** The number of active instances of each fault. Only `membership` exceeds 1: it counts the nodes that have left. */
   readonly #activeCounts = new Map<string, number>();
   #hasKills = false;
@@ -69,7 +69,7 @@ export class JepsenNemesis {
     }
     const step = this.#stepOf(op.f);
     if (step === undefined) {
-      if (!NON_FAULT_ACTIONS.test(op.f)) this.unrecognized.add(op.f);
+      if (!NON_FAULT_ACTIONS.test(op.f)) this.unrecognizedActions.add(op.f);
       return undefined;
     }
     const isRecorded = (this.#activeCounts.get(step[0]) ?? 0) === (step[1] === 'start' ? 0 : 1);
@@ -77,9 +77,9 @@ export class JepsenNemesis {
     return isRecorded ? toFaultOp(op, step, 'invoke') : undefined;
   }
 
-  #countPhase([fault, way]: FaultPhase): void {
+  #countPhase([fault, phase]: FaultPhase): void {
     const before = fault === 'membership' ? (this.#activeCounts.get(fault) ?? 0) : 0;
-    this.#activeCounts.set(fault, way === 'start' ? before + 1 : Math.max(0, before - 1));
+    this.#activeCounts.set(fault, phase === 'start' ? before + 1 : Math.max(0, before - 1));
   }
 
   #stepOf(name: string): FaultPhase | undefined {
@@ -99,17 +99,17 @@ export class JepsenNemesis {
     if (paired !== undefined) return [paired['fault']!, paired['way'] as FaultPhase[1]];
     const [fault, start] = ACTION_NAMES.find(([, starts, stops]) => starts.test(f) || stops.test(f)) ?? [];
     if (fault === undefined) return undefined;
-    const way = start!.test(f) ? 'start' : 'stop';
-    this.#hasKills ||= fault === 'crash' && way === 'start';
+    const phase = start!.test(f) ? 'start' : 'stop';
+    this.#hasKills ||= fault === 'crash' && phase === 'start';
     // A restart that follows no crash stops and starts nodes in one action, at unknown times.
-    return fault === 'crash' && !this.#hasKills ? undefined : [fault, way];
+    return fault === 'crash' && !this.#hasKills ? undefined : [fault, phase];
   }
 }
 
-function toFaultOp(op: Op, [fault, way]: FaultPhase, type: Op['type']): Op {
-  const targets = way === 'start' && type === 'ok' ? targetsOf(fault, op.value ?? null) : [];
+function toFaultOp(op: Op, [fault, phase]: FaultPhase, type: Op['type']): Op {
+  const targets = phase === 'start' && type === 'ok' ? targetsOf(fault, op.value ?? null) : [];
   const value: Json = targets.length === 0 ? {} : { targets };
-  return { ...op, process: `${NEMESIS_PROCESS}-${fault}`, f: `${fault}.${way}`, type, value };
+  return { ...op, process: `${NEMESIS_PROCESS}-${fault}`, f: `${fault}.${phase}`, type, value };
 }
 
 /** Reads `{"n1" :killed}` or, for a partition, a map from each node to the nodes it cannot reach. */
@@ -119,11 +119,11 @@ function targetsOf(fault: string, value: Json): readonly string[] {
   const map = value as { readonly [name: string]: Json };
   const tagged = map['#map'];
   const entries = Array.isArray(tagged) ? (tagged as readonly (readonly Json[])[]) : Object.entries(map);
-  const named = entries.flatMap((entry): [string, Json][] =>
+  const namedEntries = entries.flatMap((entry): [string, Json][] =>
     typeof entry[0] === 'string' && !entry[0].startsWith('#') ? [[entry[0], entry[1] ?? null]] : [],
   );
-  if (fault !== 'partition') return named.map(([node]) => node);
-  const unheard = named.map(([node, others]) => [node, membersOf(others)] as const);
+  if (fault !== 'partition') return namedEntries.map(([node]) => node);
+  const unheard = namedEntries.map(([node, others]) => [node, membersOf(others)] as const);
   const all = new Set(unheard.flatMap(([node, others]) => [node, ...others]));
   // Report the smaller side of the partition as the isolated nodes.
   return unheard.filter(([, others]) => others.length > (all.size - 1) / 2).map(([node]) => node);

@@ -11,7 +11,7 @@ test('latency percentiles and the maximum equal those of HdrHistogram, also afte
     fc.integer({ min: 1, max: 2 ** 40 }),
     fc
       .tuple(fc.integer({ min: 1, max: 52 }), fc.integer({ min: -2, max: 2 }))
-      .map(([power, by]) => 2 ** power + by),
+      .map(([power, delta]) => 2 ** power + delta),
   );
   fc.assert(
     fc.property(
@@ -21,17 +21,17 @@ test('latency percentiles and the maximum equal those of HdrHistogram, also afte
       ),
       fc.nat(200),
       (times, cut) => {
-        const known = createHistogram();
+        const referenceHistogram = createHistogram();
         const [latencies, others] = [new Latencies(), new Latencies()];
         times.forEach((ns, at) => {
-          known.record(ns);
+          referenceHistogram.record(ns);
           (at < cut ? latencies : others).add(ns);
         });
         latencies.merge(others);
         expect(latencies.percentiles(PERCENTILES)).toEqual(
-          PERCENTILES.map((share) => known.percentile(share)),
+          PERCENTILES.map((share) => referenceHistogram.percentile(share)),
         );
-        expect(latencies.max).toBe(known.max);
+        expect(latencies.max).toBe(referenceHistogram.max);
       },
     ),
     { numRuns: 300 },

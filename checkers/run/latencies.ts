@@ -46,8 +46,8 @@ export class Latencies {
     let next = Math.min(this.#firstBucket, this.#counts.length);
     let reached = 0;
     return shares.map((share) => {
-      const wanted = Math.max(1, Math.floor((share / 100) * this.#count + 0.5));
-      while (next < this.#counts.length && reached < wanted) reached += this.#counts[next++]!;
+      const rank = Math.max(1, Math.floor((share / 100) * this.#count + 0.5));
+      while (next < this.#counts.length && reached < rank) reached += this.#counts[next++]!;
       return next === 0 ? 0 : bucketMaximum(next - 1);
     });
   }

@@ -27,14 +27,14 @@ const cases: readonly [
     'no line matches /panic/ (2 lines in 2 logs)',
   ],
   [
-    'invalid: one does',
+    'invalid: one line matches',
     /panic/i,
     [log('n1', 'started'), log('n2', 'started', 'PANIC: disk')],
     'invalid',
     'n2 logged, on line 2 of node.log: PANIC: disk',
   ],
   [
-    'invalid: several do, one after the other',
+    'invalid: several consecutive lines match',
     /panic/g,
     [log('n1', 'panic', 'panic', 'panic')],
     'invalid',
@@ -48,7 +48,7 @@ const cases: readonly [
     'n1 logged, on line 1 of node.log: PANIC: index "a"',
   ],
   [
-    'invalid: what a terminal would obey is shown',
+    'invalid: terminal control characters in a match are escaped',
     /panic/,
     [log('n1', '\u001b[2Jpanic\u202e')],
     'invalid',
@@ -62,7 +62,7 @@ const cases: readonly [
     'output.log of n1 could not be read: EIO',
   ],
   [
-    'invalid: but a line before that matches',
+    'invalid: a line matches before the log becomes unreadable',
     /panic/,
     [{ node: 'n1', file: 'output.log', lines: linesThenReadError('panic') }],
     'invalid',

@@ -122,19 +122,19 @@ export class LogPattern implements Checker {
   #add(place: Omit<LogMatch, 'text'>, output: string): void {
     const match = { ...place, text: formatLogLine(output) };
     // The copy in `node.log` has no colours and no trailing spaces.
-    const plain = formatLogLine(stripVTControlCharacters(output).trimEnd());
-    const copies = this.#copiedLineCounts.get(plain) ?? 0;
-    if (place.file === NODE_LOG) this.#copiedLineCounts.set(plain, copies + 1);
-    else if (copies > 0) return void this.#copiedLineCounts.set(plain, copies - 1);
+    const plainLine = formatLogLine(stripVTControlCharacters(output).trimEnd());
+    const copies = this.#copiedLineCounts.get(plainLine) ?? 0;
+    if (place.file === NODE_LOG) this.#copiedLineCounts.set(plainLine, copies + 1);
+    else if (copies > 0) return void this.#copiedLineCounts.set(plainLine, copies - 1);
     this.#matches.count++;
     if (this.#matches.first.length < MAX_LISTED_MATCHES) this.#matches.first.push(match);
-    const template = anomalyKindFromOutput(plain);
+    const template = anomalyKindFromOutput(plainLine);
     if (this.#anomalies.has(template)) return;
     const summary = matchText(match);
     if (this.#anomalies.size < MAX_TEMPLATES)
       // Name `node.log` in the kind, so that it does not depend on whether the line was copied there.
       this.#anomalies.set(template, {
-        kind: anomalyKindFromOutput(matchText({ ...place, file: NODE_LOG, text: plain })),
+        kind: anomalyKindFromOutput(matchText({ ...place, file: NODE_LOG, text: plainLine })),
         summary,
       });
     else this.#anomalies.set(TOO_MANY_TEMPLATES, { kind: TOO_MANY_TEMPLATES, summary });

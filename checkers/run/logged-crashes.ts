@@ -10,7 +10,7 @@ export interface LoggedCrash extends CrashReport {
 export interface LoggedCrashes {
   readonly crashes: readonly LoggedCrash[];
   /** The nodes whose output exceeded its size limit or could not be read. */
-  readonly incomplete: readonly string[];
+  readonly nodesWithIncompleteOutput: readonly string[];
 }
 
 export function loggedCrashesIn(logs: () => Iterable<LogLines>): LoggedCrashes {
@@ -39,5 +39,5 @@ export function loggedCrashesIn(logs: () => Iterable<LogLines>): LoggedCrashes {
   // `node.log` only repeats a complete `output.log`. A Maelstrom node has no other log.
   for (const log of logs())
     if (log.file === NODE_LOG && (!withOutput.has(log.node) || incomplete.has(log.node))) search(log);
-  return { crashes, incomplete: [...incomplete] };
+  return { crashes, nodesWithIncompleteOutput: [...incomplete] };
 }

@@ -48,7 +48,7 @@ export type NodesDetails = {
 export interface NodesOptions {
   readonly logs?: (() => Iterable<LogLines>) | undefined;
   /** Matches the lines that another check reports. */
-  readonly reported?: RegExp | undefined;
+  readonly reportedPattern?: RegExp | undefined;
 }
 
 /** Faults whose effect is never undone. */
@@ -117,14 +117,15 @@ export class Nodes implements Checker {
     });
     const unexcused = ended.filter(({ because }) => because === null);
     const others = unexcused.length + crashes.length - 1;
-    const more = others > 0 ? `, and ${others} more` : '';
+    const moreSuffix = others > 0 ? `, and ${others} more` : '';
     const anomalies = firstOfEachKind([
       ...unexcused.filter(({ failedRestart }) => failedRestart !== undefined).map(exitAnomaly),
       ...unexcused.filter((end) => end.isCrash).map(exitAnomaly),
       ...crashes.map((crash) => ({ kind: CRASH_PREFIX + crash.template, summary: loggedText(crash) })),
     ]);
-    if (anomalies[0] !== undefined) return { ...result('invalid', anomalies[0].summary + more), anomalies };
-    if (unexcused[0] !== undefined) return result('unknown', exitAnomaly(unexcused[0]).summary + more);
+    if (anomalies[0] !== undefined)
+      return { ...result('invalid', anomalies[0].summary + moreSuffix), anomalies };
+    if (unexcused[0] !== undefined) return result('unknown', exitAnomaly(unexcused[0]).summary + moreSuffix);
     if (this.#isAttached) return result('valid', 'exits of nodes are not visible on a running system');
     if (!this.#isFaultlineRun) return result('valid', 'the history does not record node exits');
     return result(
@@ -140,11 +141,11 @@ export class Nodes implements Checker {
 
   /** Returns the crashes in the logs that are violations, and warnings about the others. */
   #crashesInLogs(): { readonly crashes: readonly LoggedCrash[]; readonly warnings: readonly string[] } {
-    const { logs, reported } = this.#options;
+    const { logs, reportedPattern } = this.#options;
     if (logs === undefined || !this.#isFaultlineRun) return { crashes: [], warnings: [] };
     const found = loggedCrashesIn(logs);
     const isReported = ({ node, heading }: LoggedCrash): boolean =>
-      reported?.test(heading) === true ||
+      reportedPattern?.test(heading) === true ||
       this.#nodeExits.some((end) => end.node === node && end.reason.includes(heading.slice(0, 100)));
     const crashes: LoggedCrash[] = [];
     const warnings = new Map<string, string>();
@@ -154,7 +155,7 @@ export class Nodes implements Checker {
       else if (!warnings.has(allowed))
         warnings.set(allowed, `not counted, because ${allowed}: ${loggedText(crash)}`);
     }
-    const unread = found.incomplete.map(
+    const unread = found.nodesWithIncompleteOutput.map(
       (node) => `part of the output of ${node} is missing, so a crashed thread may go unnoticed`,
     );
     return { crashes, warnings: [...warnings.values(), ...unread] };
@@ -170,8 +171,9 @@ export class Nodes implements Checker {
 }
 
 function exitAnomaly({ node, how, time, reason, failedRestart }: NodeEnd): Anomaly {
-  const what = failedRestart === undefined ? `${how} unexpectedly` : 'could not restart on its own data';
-  const text = `${node} ${what} at ${(time / 1e9).toFixed(1)} s: ${reasonLine(reason)}`;
+  const description =
+    failedRestart === undefined ? `${how} unexpectedly` : 'could not restart on its own data';
+  const text = `${node} ${description} at ${(time / 1e9).toFixed(1)} s: ${reasonLine(reason)}`;
   return {
     kind: failedRestart === undefined ? kindOfCrash(reasonLine(reason)) : anomalyKindFromOutput(text),
     summary: how === 'exited' ? `${text}; see nodes/${node}/node.log` : text,
@@ -189,12 +191,12 @@ export function reasonLine(reason: string): string {
 }
 
 function faultExplainsExit(
-  { name, mayHalt, from, until, outcome, undone }: Fault,
+  { name, mayHalt, from, endTime, outcome, isUndone }: Fault,
   { node, time }: NodeEnd,
 ): boolean {
   if (!mayHalt.includes(node) || time < from) return false;
   if (PERMANENT_FAULTS.includes(name)) return true;
-  return outcome === 'on' || (undone && until !== undefined && time <= until);
+  return outcome === 'on' || (isUndone && endTime !== undefined && time <= endTime);
 }
 
 function describeExpectedExits(ended: NodesDetails['ended']): string {

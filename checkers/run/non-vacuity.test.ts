@@ -27,10 +27,10 @@ const SKIPPED_FAULT = `
   6 nemesis-0 invoke pause.start
   7 nemesis-0 ok     pause.start {"skipped":"no leader"}`;
 
-/** Inserts `more` after the first `lines` lines of `text`. */
-function insertLines(text: string, lines: number, more: string): string {
+/** Inserts `insertedLines` after the first `lines` lines of `text`. */
+function insertLines(text: string, lines: number, insertedLines: string): string {
   const all = text.split('\n');
-  return [...all.slice(0, lines), more, ...all.slice(lines)].join('\n');
+  return [...all.slice(0, lines), insertedLines, ...all.slice(lines)].join('\n');
 }
 
 function check(require: Requirements, text: string): { verdict: string; lacks: readonly string[] } {
@@ -181,8 +181,8 @@ describe('an inconclusive run', () => {
       ['pause of nemesis-0 at 1.5 s failed: refused'],
     ],
   ])('a run is inconclusive with %s', (_, require, text, lacks) => {
-    const said = lacks.map((why) => expect.stringContaining(why) as string);
-    expect(check(require, text)).toEqual({ verdict: 'unknown', lacks: said });
+    const expectedProblems = lacks.map((reason) => expect.stringContaining(reason) as string);
+    expect(check(require, text)).toEqual({ verdict: 'unknown', lacks: expectedProblems });
   });
 });
 
@@ -234,10 +234,11 @@ test("with too little traffic, an inconclusive run's summary gives the rate reac
   2000 runner info   final-reads
   9000 0      invoke get x
   9100 host   info   machine {"idle":${idle},"load":10.2,"processors":2}`;
-  const said = 'ok ops, 10 required: 1.0/s were reached in 2.0 s; set require.okOps=1, or time=13s';
-  expect(check({ okOps: 10, faults: 0 }, text(0.5)).lacks).toEqual([`2 ${said}`]);
+  const expectedMessage =
+    'ok ops, 10 required: 1.0/s were reached in 2.0 s; set require.okOps=1, or time=13s';
+  expect(check({ okOps: 10, faults: 0 }, text(0.5)).lacks).toEqual([`2 ${expectedMessage}`]);
   expect(check({ okOps: 10, faults: 0 }, text(0.02)).lacks).toEqual([
-    `2 ${said}; the machine was too busy (load 10.2 on 2 processors): run it again under less load`,
+    `2 ${expectedMessage}; the machine was too busy (load 10.2 on 2 processors): run it again under less load`,
   ]);
 });
 
@@ -259,10 +260,13 @@ describe('a fault without effect', () => {
     ${at + 1} nemesis-1 ok     ${name}.stop ${stop}`;
   const KILLED = fault('shutdown', 6, '{"observed":false,"evidence":{"killed":["n1"]}}');
   const FAILED = fault('do', 6, '{"observed":false,"evidence":{"errors":{"n1":"timeout"}}}');
-  const drawn = { okOps: 1, faults: 2, lanes: 'some' } as const;
+  const requirements = { okOps: 1, faults: 2, lanes: 'some' } as const;
 
   test('a randomly generated shutdown fault that ended with a kill causes only a warning', () => {
-    const { verdict, warnings } = judge(new NonVacuity(drawn), ops(SUCCESSFUL_PUT + PAUSE_FAULT + KILLED));
+    const { verdict, warnings } = judge(
+      new NonVacuity(requirements),
+      ops(SUCCESSFUL_PUT + PAUSE_FAULT + KILLED),
+    );
     expect(verdict).toBe('valid');
     expect(warnings).toEqual([expect.stringContaining('n1 did not exit in time and had to be killed')]);
   });
@@ -272,11 +276,12 @@ describe('a fault without effect', () => {
   });
 
   test('a randomly generated administrative action that never succeeded makes the run unknown', () => {
-    expect(check(drawn, SUCCESSFUL_PUT + PAUSE_FAULT + FAILED).lacks).toEqual([
+    expect(check(requirements, SUCCESSFUL_PUT + PAUSE_FAULT + FAILED).lacks).toEqual([
       expect.stringMatching(/take effect: n1: timeout$/),
     ]);
     expect(
-      check(drawn, SUCCESSFUL_PUT + PAUSE_FAULT + FAILED + fault('do', 8, '{"observed":true}')).verdict,
+      check(requirements, SUCCESSFUL_PUT + PAUSE_FAULT + FAILED + fault('do', 8, '{"observed":true}'))
+        .verdict,
     ).toBe('valid');
   });
 });

@@ -145,9 +145,9 @@ export class NonVacuity implements Checker {
   finish(): CheckResult {
     const { faults } = this.#faultLog;
     const on = faults.filter(
-      (fault) => wasActive(fault) && !fault.idle && !this.#isIneffectiveFaultAllowed(fault),
+      (fault) => wasActive(fault) && !fault.isIdle && !this.#isIneffectiveFaultAllowed(fault),
     );
-    const observed = on.filter((fault) => fault.observed === true);
+    const observed = on.filter((fault) => fault.tookEffect === true);
     const needed = this.#neededNodes;
     const failed = this.#functions.neverSucceeded();
     const untested = failed.filter((f) => !this.#isFailureOnlyWarning(f, on));
@@ -169,17 +169,17 @@ export class NonVacuity implements Checker {
         on: on.length,
         observed: observed.length,
         skipped: faults.filter(({ outcome }) => outcome === 'skipped').length,
-        idle: faults.filter(({ idle }) => idle).length,
+        idle: faults.filter(({ isIdle }) => isIdle).length,
         failed: faults.filter(({ outcome }) => outcome === 'failed').length,
         ...(needed && { relevant: on.filter((fault) => mayAffect(fault, needed)).length }),
       },
       lacks,
       ...(diagnosis.length > 0 && { diagnosis }),
     };
-    const more = lacks.length > 1 ? `, and ${lacks.length - 1} more` : '';
+    const moreSuffix = lacks.length > 1 ? `, and ${lacks.length - 1} more` : '';
     const summary =
       lacks.length > 0
-        ? `inconclusive run: ${lacks[0]}${more}`
+        ? `inconclusive run: ${lacks[0]}${moreSuffix}`
         : `${this.#okOps} ok ops${faultsText(on, observed.length)}${this.#describeInterruptions()}`;
     const warnings = [
       ...diagnosis,
@@ -203,13 +203,13 @@ export class NonVacuity implements Checker {
    * delay may meet no message.
    */
   #isIneffectiveFaultAllowed(fault: Fault): boolean {
-    if (this.#requirements.lanes !== 'some' || fault.observed !== false) return false;
+    if (this.#requirements.lanes !== 'some' || fault.tookEffect !== false) return false;
     if (fault.name === 'delay') return true;
     if (fault.name !== 'do') return killedByShutdown(fault).length > 0;
-    if (this.#faultLog.faults.some(({ lane, observed }) => lane === fault.lane && observed === true))
+    if (this.#faultLog.faults.some(({ lane, tookEffect }) => lane === fault.lane && tookEffect === true))
       return true;
-    const overlaps = ({ from, until = Infinity }: Fault): boolean =>
-      from <= fault.until! && until >= fault.from;
+    const overlaps = ({ from, endTime = Infinity }: Fault): boolean =>
+      from <= fault.endTime! && endTime >= fault.from;
     return this.#faultLog.faults.some((other) => other.name !== 'do' && wasActive(other) && overlaps(other));
   }
 
@@ -236,13 +236,13 @@ export class NonVacuity implements Checker {
     ].join('');
   }
 
-  #trafficProblems(untested: readonly FailedFunction[]): string[] {
+  #trafficProblems(untestedFunctions: readonly FailedFunction[]): string[] {
     const { okOps, workload } = this.#requirements;
-    const needed = Math.max(1, okOps);
+    const requiredCount = Math.max(1, okOps);
     const ok = this.#okOps - this.#okFinalReads;
     // If a violation or a signal stopped the run early, a function may simply not have had time to succeed.
     const isStopped = workload !== undefined && !this.#isInFinalReads;
-    const functions = untested
+    const functions = untestedFunctions
       .filter(({ error }) => !isStopped || error !== undefined)
       .map(neverSucceededText);
     const hint =
@@ -250,18 +250,20 @@ export class NonVacuity implements Checker {
     const traffic = {
       ok,
       finalReads: this.#okFinalReads,
-      needed,
+      requiredCount,
       nanoseconds: this.#endTime - (this.#firstOpTime ?? 0),
-      planned: workload?.operations ?? Infinity,
+      plannedCount: workload?.operations ?? Infinity,
       errors: this.#errors,
       isStopped,
     };
     const isLoadPossible = functions.length === 0 && !this.#hasLostNode;
     const lacks = [
       ...functions,
-      ...(ok >= needed ? [] : [trafficText(traffic, isLoadPossible ? this.#machineLoad : undefined)]),
+      ...(ok >= requiredCount ? [] : [trafficText(traffic, isLoadPossible ? this.#machineLoad : undefined)]),
     ];
-    return lacks.map((lack, i) => (i === 0 && (functions.length > 0 || ok === 0) ? `${lack}${hint}` : lack));
+    return lacks.map((problem, i) =>
+      i === 0 && (functions.length > 0 || ok === 0) ? `${problem}${hint}` : problem,
+    );
   }
 
   #missingMarks(): string[] {
@@ -269,16 +271,16 @@ export class NonVacuity implements Checker {
     return missing.map((mark) => `no node reached the required mark ${mark}`);
   }
 
-  #idleLanes(on: readonly Fault[]): string[] {
-    const lanes = new Set(on.filter((fault) => !this.#wasPaused(fault)).map(({ lane }) => lane));
+  #idleLanes(faults: readonly Fault[]): string[] {
+    const lanes = new Set(faults.filter((fault) => !this.#wasPaused(fault)).map(({ lane }) => lane));
     if (this.#requirements.lanes === 'some' && lanes.size > 0) return [];
     const idle: string[] = [];
     for (let i = 0; i < this.#requirements.faults; i++) {
       const lane = `nemesis-${i}`;
       if (lanes.has(lane)) continue;
-      const tried = this.#faultLog.faults.findLast((fault) => fault.lane === lane);
-      const why = tried === undefined ? NEVER_STARTED_ADVICE : this.#whyNoEffect(tried);
-      idle.push(`${lane} never injected a fault: ${why}`);
+      const lastFault = this.#faultLog.faults.findLast((fault) => fault.lane === lane);
+      const reason = lastFault === undefined ? NEVER_STARTED_ADVICE : this.#whyNoEffect(lastFault);
+      idle.push(`${lane} never injected a fault: ${reason}`);
     }
     return idle;
   }
@@ -288,26 +290,28 @@ export class NonVacuity implements Checker {
   }
 
   /** Whether the workload was paused for the whole duration of the fault. */
-  #wasPaused({ from, until }: Fault): boolean {
-    return until !== undefined && until > from && this.#pauses.pausedBetween(from, until) >= until - from;
+  #wasPaused({ from, endTime }: Fault): boolean {
+    return (
+      endTime !== undefined && endTime > from && this.#pauses.pausedBetween(from, endTime) >= endTime - from
+    );
   }
 }
 
 /** Returns an empty string if no fault is recorded, because other tools' histories may omit faults. */
-function faultsText(on: readonly Fault[], observed: number): string {
-  if (on.length === 0) return '';
-  const foreign = on.filter(isImportedFault).length;
-  const [count, how] = foreign > 0 ? [foreign, 'recorded'] : [observed, 'observed'];
-  return `, ${count} ${count === 1 ? 'fault' : 'faults'} ${how}`;
+function faultsText(faults: readonly Fault[], observed: number): string {
+  if (faults.length === 0) return '';
+  const foreign = faults.filter(isImportedFault).length;
+  const [count, verb] = foreign > 0 ? [foreign, 'recorded'] : [observed, 'observed'];
+  return `, ${count} ${count === 1 ? 'fault' : 'faults'} ${verb}`;
 }
 
 function missingEffectProblems(fault: Fault): string[] {
   if (isImportedFault(fault)) return [];
-  const { name, lane, outcome, observed, idle, problem } = fault;
-  const which = `${name} of ${lane} at ${(displayedStartTime(fault) / 1e9).toFixed(1)} s`;
-  if (outcome === 'failed') return [`${which} failed${problem === undefined ? '' : `: ${problem}`}`];
-  if (outcome === 'starting') return [`${which} never became active`];
-  if (outcome === 'skipped' || idle || observed === true) return [];
-  if (outcome === 'on') return [`${which} was not observed to take effect before the history ended`];
-  return [`${which} was not observed to take effect${withoutEffectText(fault)}`];
+  const { name, lane, outcome, tookEffect, isIdle, problem } = fault;
+  const faultText = `${name} of ${lane} at ${(displayedStartTime(fault) / 1e9).toFixed(1)} s`;
+  if (outcome === 'failed') return [`${faultText} failed${problem === undefined ? '' : `: ${problem}`}`];
+  if (outcome === 'starting') return [`${faultText} never became active`];
+  if (outcome === 'skipped' || isIdle || tookEffect === true) return [];
+  if (outcome === 'on') return [`${faultText} was not observed to take effect before the history ended`];
+  return [`${faultText} was not observed to take effect${withoutEffectText(fault)}`];
 }

@@ -24,31 +24,31 @@ const fail = (process: number, key: string): Line => ({
 
 const recoveryCases: [name: string, lines: readonly Line[], verdict: string, summary: RegExp][] = [
   [
-    'all answered',
+    'all final reads are answered',
     [finalReadsMark, invoke(0, 'a'), ok(0, 'a'), invoke(1, 'b'), ok(1, 'b')],
     'valid',
     /all 2 final reads .* within 4\.00 s/,
   ],
   [
-    'answered at the second try',
+    'a final read is answered at the second try',
     [finalReadsMark, invoke(0, 'a'), fail(0, 'a'), invoke(0, 'a'), ok(0, 'a')],
     'valid',
     /the final read answered/,
   ],
   [
-    'one never answered',
+    'one final read is never answered',
     [finalReadsMark, invoke(0, 'a'), ok(0, 'a'), invoke(1, 'b'), fail(1, 'b')],
     'unknown',
     /1 of 2 final reads were never answered/,
   ],
-  ['one still open', [finalReadsMark, invoke(0, 'a')], 'unknown', /1 of 1/],
+  ['one final read is still pending', [finalReadsMark, invoke(0, 'a')], 'unknown', /1 of 1/],
   [
-    'answered, but before everything was healed',
+    'a read is answered only before all faults are healed',
     [invoke(0, 'a'), ok(0, 'a')],
     'unknown',
     /ended before its final reads/,
   ],
-  ['a mark and nothing after it', [finalReadsMark], 'unknown', /no final reads/],
+  ['no operation follows the start of the final reads', [finalReadsMark], 'unknown', /no final reads/],
 ];
 test.each(recoveryCases)(
   'the recovery check gives the expected verdict: %s',
@@ -80,24 +80,24 @@ test("recovery: a system that is stuck in virtual time is a violation, reported 
 
 test('a plan that expects a violation gets unknown from the recovery check if the system never answered', () => {
   const stuck: Line = { process: 'runner', type: 'info', f: 'stuck', value: { within: 15_000 } };
-  const never = [finalReadsMark, invoke(0, 'a'), fail(0, 'a'), stuck];
-  const once = [invoke(0, 'a'), ok(0, 'a'), ...never];
+  const neverAnswered = [finalReadsMark, invoke(0, 'a'), fail(0, 'a'), stuck];
+  const answeredOnce = [invoke(0, 'a'), ok(0, 'a'), ...neverAnswered];
   const verdictOf = (lines: readonly Line[], isViolationExpected: boolean): string =>
     runChecker(new Recovery({ isViolationExpected }), lines).verdict;
-  expect(verdictOf(never, true)).toBe('unknown');
-  expect(runChecker(new Recovery({ isViolationExpected: true }), never).summary).toMatch(/node\.log/);
-  expect(verdictOf(never, false)).toBe('invalid');
-  expect(verdictOf(once, true)).toBe('invalid');
+  expect(verdictOf(neverAnswered, true)).toBe('unknown');
+  expect(runChecker(new Recovery({ isViolationExpected: true }), neverAnswered).summary).toMatch(/node\.log/);
+  expect(verdictOf(neverAnswered, false)).toBe('invalid');
+  expect(verdictOf(answeredOnce, true)).toBe('invalid');
 });
 
 test('the nodes check is valid if no node exited unexpectedly', () => {
   expect(runChecker(new Nodes(), [finalReadsMark, invoke(0, 'a'), ok(0, 'a')]).verdict).toBe('valid');
 });
 
-const nodeHalted = (node: string, how = 'halted'): Line => ({
+const nodeHalted = (node: string, exitKind = 'halted'): Line => ({
   process: 'host',
   type: 'info',
-  f: `node.${how}`,
+  f: `node.${exitKind}`,
   node,
   error: 'the disk failed: EIO',
 });
@@ -179,20 +179,20 @@ test('the nodes check lists the halts that a fault caused', () => {
 });
 
 test('a node that halted without a fault makes the run unknown, with its reason', () => {
-  const ended: Line = {
+  const endedLine: Line = {
     process: 'host',
     type: 'info',
     f: 'node.halted',
     node: 'n2',
     error: 'log is corrupt at byte 7\nstack',
   };
-  const result = runChecker(new Nodes(), [finalReadsMark, ended]);
+  const result = runChecker(new Nodes(), [finalReadsMark, endedLine]);
   expect(result.verdict).toBe('unknown');
   expect(result.summary).toBe('n2 halted unexpectedly at 1.0 s: log is corrupt at byte 7');
 
   const thrown = runChecker(new Nodes(), [
     finalReadsMark,
-    { ...ended, f: 'node.exited', error: 'Error: oh no' },
+    { ...endedLine, f: 'node.exited', error: 'Error: oh no' },
   ]);
   expect(thrown.summary).toBe('n2 exited unexpectedly at 1.0 s: Error: oh no; see nodes/n2/node.log');
 });

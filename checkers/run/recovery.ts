@@ -34,7 +34,7 @@ export type RecoveryDetails = {
 interface RecoveryOptions {
   readonly isViolationExpected?: boolean;
   /** The run's check for unreadable data. A system that answers with an error for lost data is not stuck. */
-  readonly unreadable?: Pick<UnreadableKeysChecker, 'keys'>;
+  readonly unreadableKeysChecker?: Pick<UnreadableKeysChecker, 'keys'>;
 }
 
 export class Recovery implements Checker {
@@ -44,7 +44,7 @@ export class Recovery implements Checker {
   #startTime: number | undefined;
   #lastOk: number | undefined;
   /** Whether each final read succeeded, keyed by function, key and requested node. */
-  readonly #reads = new Map<string, { readonly key: string; answered: boolean }>();
+  readonly #reads = new Map<string, { readonly key: string; isAnswered: boolean }>();
   /** The final read that each process is running. */
   readonly #pendingReads = new Map<number, string>();
   readonly #nodes: { [node: string]: Json } = {};
@@ -53,8 +53,8 @@ export class Recovery implements Checker {
   #finalWrite: Op | undefined;
   #recoveryTimeoutOp: Op | undefined;
 
-  constructor({ isViolationExpected = false, unreadable }: RecoveryOptions = {}) {
-    this.#unreadableKeysChecker = unreadable;
+  constructor({ isViolationExpected = false, unreadableKeysChecker }: RecoveryOptions = {}) {
+    this.#unreadableKeysChecker = unreadableKeysChecker;
     this.#isViolationExpected = isViolationExpected;
   }
 
@@ -70,30 +70,32 @@ export class Recovery implements Checker {
       const key = op.key ?? keysOf(op);
       const name = `${op.f} ${key} ${op.node ?? ''}`;
       this.#pendingReads.set(op.process, name);
-      if (!this.#reads.has(name)) this.#reads.set(name, { key, answered: false });
+      if (!this.#reads.has(name)) this.#reads.set(name, { key, isAnswered: false });
       return;
     }
     const read = this.#reads.get(this.#pendingReads.get(op.process) ?? '');
     if (op.type !== 'ok') this.#readErrors.add(op.error);
     // Count only the first success of a repeated read.
-    if (op.type !== 'ok' || read === undefined || read.answered) return;
-    read.answered = true;
+    if (op.type !== 'ok' || read === undefined || read.isAnswered) return;
+    read.isAnswered = true;
     this.#lastOk = op.time;
   }
 
   finish(): CheckResult {
-    const unanswered = [...this.#reads.values()].filter(({ answered }) => !answered).map(({ key }) => key);
+    const unanswered = [...this.#reads.values()]
+      .filter(({ isAnswered }) => !isAnswered)
+      .map(({ key }) => key);
     const seconds =
       this.#startTime === undefined || this.#lastOk === undefined
         ? null
         : (this.#lastOk - this.#startTime) / 1e9;
-    const within = fieldOf(this.#recoveryTimeoutOp?.value, 'within');
+    const timeLimit = fieldOf(this.#recoveryTimeoutOp?.value, 'within');
     const details: RecoveryDetails = {
       finalReads: this.#reads.size,
       unanswered,
       seconds,
       ...(this.#finalWrite && { write: this.#finalWrite.value ?? null }),
-      stuck: this.#recoveryTimeoutOp === undefined ? null : { within, nodes: this.#nodes },
+      stuck: this.#recoveryTimeoutOp === undefined ? null : { within: timeLimit, nodes: this.#nodes },
     };
     const result = (verdict: CheckResult['verdict'], summary: string): CheckResult => ({
       checker: 'recovery',
@@ -103,7 +105,7 @@ export class Recovery implements Checker {
     });
     if (this.#startTime === undefined) return result('unknown', 'the run ended before its final reads');
     const writeFailure = this.#writeFailure();
-    const limit = `within ${Number(within) / 1000} s of virtual time after all faults were healed`;
+    const limit = `within ${Number(timeLimit) / 1000} s of virtual time after all faults were healed`;
     if (this.#recoveryTimeoutOp !== undefined && writeFailure !== undefined) {
       const summary = `writes stuck: reads are answered, but no write succeeded ${limit}; ${writeFailure}`;
       return { ...result('invalid', summary), anomalies: [{ kind: 'writes stuck', summary }] };

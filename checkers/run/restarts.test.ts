@@ -17,9 +17,9 @@ function fault(lane: number, name: string, targets: string[], mayHalt: string[] 
     { process, type: 'invoke', f: `${name}.start` },
     { process, type: 'ok', f: `${name}.start`, value: { targets, mayHalt } },
   ];
-  const stopping: Line = { process, type: 'invoke', f: `${name}.stop` };
-  const stopped: Line = { process, type: 'ok', f: `${name}.stop`, value: { observed: true } };
-  return { start, stopping, stopped, all: [...start, stopping, stopped] };
+  const stoppingLine: Line = { process, type: 'invoke', f: `${name}.stop` };
+  const stoppedLine: Line = { process, type: 'ok', f: `${name}.stop`, value: { observed: true } };
+  return { start, stopping: stoppingLine, stopped: stoppedLine, all: [...start, stoppingLine, stoppedLine] };
 }
 
 const error = 'it exited with code 2: panic: bad checksum';

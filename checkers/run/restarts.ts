@@ -70,7 +70,7 @@ export class Restarts {
     if (restart === undefined || EXTERNAL_CAUSE.test(end.error ?? '')) return undefined;
     const { fault, time, isSecond } = restart;
     // Program hosts record `restarting`. On other hosts a restart lasts until the fault's stop completes.
-    const isRestarting = memberOf(end.value ?? null, 'restarting') ?? end.time <= (fault.until ?? Infinity);
+    const isRestarting = memberOf(end.value ?? null, 'restarting') ?? end.time <= (fault.endTime ?? Infinity);
     if (isRestarting !== true) return undefined;
     if (faults.some((other) => mayExplainFailure(other, node, restart))) return undefined;
     return { fault: fault.name, faultTime: fault.from, restartTime: time, ...(isSecond && { isSecond }) };
@@ -83,8 +83,8 @@ function mayExplainFailure(other: Fault, node: string, restart: Restart): boolea
   if (other.name === 'flip') return isHit;
   if (other === restart.fault) return false;
   // An action may have removed the node from its cluster while it was down.
-  const since = other.name === 'do' ? restart.fault.from : restart.time;
-  if ((other.until ?? Infinity) < since || other.name === 'delay') return false;
+  const startTime = other.name === 'do' ? restart.fault.from : restart.time;
+  if ((other.endTime ?? Infinity) < startTime || other.name === 'delay') return false;
   if (other.name === 'disk') return other.outcome === 'starting' || other.mayHalt.includes(node);
   return other.name !== 'clock' || isHit;
 }

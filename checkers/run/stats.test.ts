@@ -41,7 +41,7 @@ test('statistics can be computed for a history without client operations', () =>
   expect({ verdict, summary }).toEqual({ verdict: 'valid', summary: '0 ok, 0 fail, 0 unknown' });
 });
 
-test('paused time is excluded from the rate', () => {
+test('the throughput statistics exclude the time during which the workload was paused', () => {
   const { summary } = judge(
     new Stats(),
     ops(`

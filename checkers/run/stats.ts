@@ -64,7 +64,7 @@ export class Stats implements Checker {
       this.#firstOpTime ??= op.time;
       this.#invokedCount++;
       this.#pendingInvocations.set(op.process, op);
-      this.#functions.getOrCreate(op.f).invoked++;
+      this.#functions.getOrCreate(op.f).invokedCount++;
       return;
     }
     const invocation = this.#pendingInvocations.get(op.process);
@@ -92,7 +92,7 @@ export class Stats implements Checker {
 }
 
 class Tally {
-  invoked = 0;
+  invokedCount = 0;
   readonly #outcomeCounts = { ok: 0, fail: 0, info: 0 };
   readonly #latencies = new Latencies();
 
@@ -105,7 +105,7 @@ class Tally {
   }
 
   merge(other: Tally): void {
-    this.invoked += other.invoked;
+    this.invokedCount += other.invokedCount;
     for (const type of ['ok', 'fail', 'info'] as const)
       this.#outcomeCounts[type] += other.#outcomeCounts[type];
     this.#latencies.merge(other.#latencies);
@@ -113,7 +113,7 @@ class Tally {
 
   stats(seconds: number): FunctionStats {
     const { ok, fail, info } = this.#outcomeCounts;
-    const open = this.invoked - ok - fail - info;
+    const open = this.invokedCount - ok - fail - info;
     return {
       ok,
       fail,

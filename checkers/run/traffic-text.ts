@@ -26,11 +26,11 @@ export interface TrafficCounts {
   readonly ok: number;
   /** Final reads that succeeded. */
   readonly finalReads: number;
-  readonly needed: number;
+  readonly requiredCount: number;
   /** Duration of the workload. */
   readonly nanoseconds: number;
   /** The most operations that the plan allows. */
-  readonly planned: number;
+  readonly plannedCount: number;
   readonly errors: ErrorCounts;
   /** The run was stopped before its time was up, so its settings are not the cause. */
   readonly isStopped: boolean;
@@ -46,8 +46,8 @@ export function neverSucceededText({ name, invoked, error }: FailedFunction): st
 
 /** Names the machine's load as the cause only if neither errors nor the plan's settings explain the shortfall. */
 export function trafficText(traffic: TrafficCounts, machine: MachineLoad | undefined): string {
-  const { ok, finalReads, needed, nanoseconds, planned, errors, isStopped } = traffic;
-  const counts = `${ok} ok ops, ${needed} required${ok + finalReads >= needed ? ' before the final reads' : ''}`;
+  const { ok, finalReads, requiredCount, nanoseconds, plannedCount, errors, isStopped } = traffic;
+  const counts = `${ok} ok ops, ${requiredCount} required${ok + finalReads >= requiredCount ? ' before the final reads' : ''}`;
   const common = errors.mostCommon();
   const failures =
     common === undefined
@@ -59,13 +59,13 @@ export function trafficText(traffic: TrafficCounts, machine: MachineLoad | undef
   if (seconds < 0.1) return counts;
   const rate = ok / seconds;
   // The suggested operation count and duration both include a margin, because throughput varies between runs.
-  const fewer = Math.max(1, Math.floor(ok * 0.8));
-  const longer = Math.ceil((needed / rate) * 1.25);
+  const suggestedCount = Math.max(1, Math.floor(ok * 0.8));
+  const longer = Math.ceil((requiredCount / rate) * 1.25);
   const reached = `${rate.toFixed(rate < 10 ? 1 : 0)}/s were reached in ${seconds.toFixed(1)} s`;
-  const advice = `${counts}: ${reached}; set require.okOps=${fewer}, or time=${longer}s`;
-  if (planned < needed)
-    return `${advice}; the plan's rate and time allow only ${Math.floor(planned)} operations`;
-  if (ok + errors.total >= needed || errors.total > ok) return `${advice}${failures}`;
+  const advice = `${counts}: ${reached}; set require.okOps=${suggestedCount}, or time=${longer}s`;
+  if (plannedCount < requiredCount)
+    return `${advice}; the plan's rate and time allow only ${Math.floor(plannedCount)} operations`;
+  if (ok + errors.total >= requiredCount || errors.total > ok) return `${advice}${failures}`;
   return `${advice}${machineLoadText(machine)}`;
 }
 

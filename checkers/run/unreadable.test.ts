@@ -220,20 +220,20 @@ test.each([
   ['another key too', repeatedFailures({ f: 'get', key: 'k3' }, 'timeout'), 'invalid'],
 ])(
   'with failing final reads of %s, the recovery check reports a stall only if a key is not known to be unreadable',
-  (_, more, verdict) => {
-    const unreadable = new UnreadableKeysChecker();
-    const recovery = new Recovery({ unreadable });
+  (_, extraEntries, verdict) => {
+    const unreadableKeysChecker = new UnreadableKeysChecker();
+    const recovery = new Recovery({ unreadableKeysChecker });
     const entries = [
       completedOperation(PUT),
       FINAL_READS_MARK,
       READ_OF_OTHER_KEY,
       repeatedFailures(GET, LOST_CHUNK_ERROR),
-      more,
+      extraEntries,
       { ...FINAL_READS_MARK, f: 'stuck' },
     ].flat();
     for (const [index, entry] of entries.entries())
-      for (const checker of [unreadable, recovery]) checker.push({ ...entry, index, time: index });
-    expect(unreadable.finish().anomalies).toMatchObject([{ kind: 'unreadable data' }]);
+      for (const checker of [unreadableKeysChecker, recovery]) checker.push({ ...entry, index, time: index });
+    expect(unreadableKeysChecker.finish().anomalies).toMatchObject([{ kind: 'unreadable data' }]);
     expect(recovery.finish().verdict).toBe(verdict);
   },
 );

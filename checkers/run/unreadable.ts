@@ -48,7 +48,10 @@ export class UnreadableKeysChecker implements Checker {
   readonly #faults = new FaultLog();
   readonly #pendingInvocations = new Map<ProcessId, Op>();
   /** By key: the invocation and the completion of the last acknowledged write. */
-  readonly #lastWriteByKey = new Map<string, { readonly invoked: number; readonly completed: number }>();
+  readonly #lastWriteByKey = new Map<
+    string,
+    { readonly invocationIndex: number; readonly completionIndex: number }
+  >();
   /** By key: the op index until which a deletion may have taken effect. */
   readonly #maybeDeletedUntil = new Map<string, number>();
   readonly #workingFunctions = new Set<string>();
@@ -74,7 +77,7 @@ export class UnreadableKeysChecker implements Checker {
     const isExcused =
       this.#isInconclusive ||
       this.#faults.faults.some(
-        ({ mayHalt, outcome, undone }) => mayHalt.length > 0 || (outcome === 'stopped' && !undone),
+        ({ mayHalt, outcome, isUndone }) => mayHalt.length > 0 || (outcome === 'stopped' && !isUndone),
       );
     return isExcused ? [] : [...this.#reads.values()].flatMap((read) => this.#unreadableKeyOf(read) ?? []);
   }
@@ -122,7 +125,7 @@ export class UnreadableKeysChecker implements Checker {
       );
     else if (type === 'ok')
       for (const written of keysOf(invocation, true))
-        this.#lastWriteByKey.set(written, { invoked: invocation.index, completed: index });
+        this.#lastWriteByKey.set(written, { invocationIndex: invocation.index, completionIndex: index });
   }
 
   #recordAfterHeal(invocation: Op, completion: Op): void {
@@ -141,7 +144,8 @@ export class UnreadableKeysChecker implements Checker {
 
   #unreadableKeyOf({ f, keys, failures = [] }: FinalRead): UnreadableKey | undefined {
     const key = keys.find(
-      (one) => (this.#lastWriteByKey.get(one)?.invoked ?? -1) > (this.#maybeDeletedUntil.get(one) ?? -1),
+      (one) =>
+        (this.#lastWriteByKey.get(one)?.invocationIndex ?? -1) > (this.#maybeDeletedUntil.get(one) ?? -1),
     );
     if (key === undefined || failures.length < MIN_ATTEMPTS || !this.#workingFunctions.has(f))
       return undefined;
@@ -150,7 +154,7 @@ export class UnreadableKeysChecker implements Checker {
       ({ error, node }) => errorKind(error) === 'definite' && this.#isAnswering(node),
     );
     if (last === undefined) return undefined;
-    const written = this.#lastWriteByKey.get(key)!.completed;
+    const written = this.#lastWriteByKey.get(key)!.completionIndex;
     return { key, error: last.error!, node: last.node ?? null, written, failed: last.index };
   }
 

@@ -5,8 +5,8 @@ import type { Fault } from './faults.ts';
 const TRIGGER_NOT_REACHED = /^(the moment .* never came); (.*)$/;
 
 /** Explains why a lane's fault was never active, and what to change. */
-export function whyNeverActive({ idle, name, problem }: Fault): string {
-  if (idle) return `the fault had nothing to affect${idleFaultDetail(name)}`;
+export function whyNeverActive({ isIdle, name, problem }: Fault): string {
+  if (isIdle) return `the fault had nothing to affect${idleFaultDetail(name)}`;
   if (problem === undefined) return 'the fault did not start';
   const missed = TRIGGER_NOT_REACHED.exec(problem);
   if (missed !== null) return missed[1]!;
@@ -37,8 +37,8 @@ function idleFaultDetail(name: string): string {
     clock: 'no targeted node reported its clock',
     flip: 'nothing was stored yet',
   };
-  const why = Object.hasOwn(nothing, name) ? ` (${nothing[name]} during the fault)` : '';
-  return `${why}; raise \`for\` or \`workload.rate\``;
+  const reasonSuffix = Object.hasOwn(nothing, name) ? ` (${nothing[name]} during the fault)` : '';
+  return `${reasonSuffix}; raise \`for\` or \`workload.rate\``;
 }
 
 /** Explains why an active fault was not observed to take effect. */

@@ -12,8 +12,8 @@ const conflicts = fc.array(fc.uniqueArray(fc.nat(19), { minLength: 1, maxLength:
 test('the set of conflicting operations that the sequential-consistency check reports is contradictory and minimal', () => {
   fc.assert(
     fc.property(conflicts, (sets) => {
-      const contradict = (kept: ReadonlySet<number>): boolean =>
-        sets.some((set) => set.every((one) => kept.has(one)));
+      const contradict = (keptItems: ReadonlySet<number>): boolean =>
+        sets.some((set) => set.every((one) => keptItems.has(one)));
       const found = smallestConflict(operationNumbers, contradict)!;
       expect(contradict(new Set(found))).toBe(true);
       for (const one of found) {
@@ -24,14 +24,14 @@ test('the set of conflicting operations that the sequential-consistency check re
 });
 
 test('the sequential-consistency check finds a small set of conflicting operations among many with few searches', () => {
-  let asked = 0;
-  const many = Array.from({ length: 10_000 }, (_, n) => n);
-  const found = smallestConflict(many, (kept) => {
-    asked++;
-    return [7, 5000, 9999].every((one) => kept.has(one));
+  let callCount = 0;
+  const manyItems = Array.from({ length: 10_000 }, (_, n) => n);
+  const found = smallestConflict(manyItems, (keptItems) => {
+    callCount++;
+    return [7, 5000, 9999].every((one) => keptItems.has(one));
   });
   expect(found).toEqual([9999, 5000, 7]);
-  expect(asked).toBeLessThan(50);
+  expect(callCount).toBeLessThan(50);
 });
 
 test('the sequential-consistency check reports an empty conflict set if the operations that it must keep already conflict', () => {

@@ -11,24 +11,24 @@
  */
 export function smallestConflict<T>(
   observations: readonly T[],
-  contradict: (kept: ReadonlySet<T>) => boolean | undefined,
+  contradict: (keptItems: ReadonlySet<T>) => boolean | undefined,
 ): readonly T[] | undefined {
-  const kept: T[] = [];
+  const keptItems: T[] = [];
   let candidates = observations;
   for (;;) {
-    const enough = contradict(new Set(kept));
+    const enough = contradict(new Set(keptItems));
     if (enough === undefined) return undefined;
-    if (enough || candidates.length === 0) return kept;
+    if (enough || candidates.length === 0) return keptItems;
     // Binary search for the shortest contradictory prefix of the candidates. Its last element is needed.
     let [low, high] = [1, candidates.length];
     while (low < high) {
       const middle = (low + high) >> 1;
-      const fewer = contradict(new Set([...kept, ...candidates.slice(0, middle)]));
+      const fewer = contradict(new Set([...keptItems, ...candidates.slice(0, middle)]));
       if (fewer === undefined) return undefined;
       if (fewer) high = middle;
       else low = middle + 1;
     }
-    kept.push(candidates[high - 1]!);
+    keptItems.push(candidates[high - 1]!);
     candidates = candidates.slice(0, high - 1);
   }
 }

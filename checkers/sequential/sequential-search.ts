@@ -32,17 +32,17 @@ export interface SearchLimits {
 export type SearchResult = { readonly configurations: number } & (
   | { readonly kind: 'explained'; readonly order: readonly ObjectOperation[] }
   | ({ readonly kind: 'inexplicable' } & FurthestPoint)
-  | ({ readonly kind: 'undecided'; readonly why: string } & FurthestPoint)
+  | ({ readonly kind: 'undecided'; readonly reason: string } & FurthestPoint)
 );
 
 /** The furthest point that the search reached. */
 export interface FurthestPoint {
   /** An operation that needs a state that no operation produces, so that no search was necessary. */
-  readonly impossible?: ObjectOperation;
-  readonly longest: readonly ObjectOperation[];
+  readonly impossibleOperation?: ObjectOperation;
+  readonly longestOrder: readonly ObjectOperation[];
   /** The next operation of each process. */
-  readonly blocked: readonly ObjectOperation[];
-  /** The state of each object after `longest`. */
+  readonly blockedOperations: readonly ObjectOperation[];
+  /** The state of each object after `longestOrder`. */
   readonly states: readonly unknown[];
 }
 
@@ -65,8 +65,8 @@ interface Configuration {
   readonly states: readonly number[];
   /** Length of the order that led here. */
   readonly orderLength: number;
-  readonly next: readonly SearchOperation[];
-  tried: number;
+  readonly candidates: readonly SearchOperation[];
+  triedCount: number;
 }
 
 const NO_INDEX = -1;
@@ -86,10 +86,10 @@ class Search {
   readonly #model: Model;
   readonly #limits: SearchLimits;
   readonly #states: StateInterner;
-  readonly #initial: number;
+  readonly #initialState: number;
   readonly #processes: readonly (readonly SearchOperation[])[];
   readonly #objects: readonly StateDemand[];
-  readonly #visited = new Set<string>();
+  readonly #visitedConfigurations = new Set<string>();
   readonly #order: SearchOperation[] = [];
   #knownCount: number;
   #longestOrder: readonly SearchOperation[] = [];
@@ -104,7 +104,7 @@ class Search {
     this.#model = model;
     this.#limits = limits;
     this.#states = new StateInterner(model);
-    this.#initial = this.#states.number(model.init());
+    this.#initialState = this.#states.number(model.init());
     this.#processes = processes.map((operations, process) =>
       operations.map((operation) => this.#toSearchOperation(operation, process)),
     );
@@ -113,13 +113,13 @@ class Search {
     this.#knownCount = this.#processes.flat().filter(({ isKnown }) => isKnown).length;
     this.#currentConfiguration = {
       positions: this.#processes.map(() => 0),
-      states: Array.from({ length: objects }, () => this.#initial),
+      states: Array.from({ length: objects }, () => this.#initialState),
     };
   }
 
   run(): SearchResult {
-    const impossible = this.#impossibleOperation();
-    if (impossible) return { ...this.#furthestPoint('inexplicable'), impossible };
+    const impossibleOperation = this.#impossibleOperation();
+    if (impossibleOperation) return { ...this.#furthestPoint('inexplicable'), impossibleOperation };
     const stack: Configuration[] = [];
     const { positions, states } = this.#currentConfiguration;
     let entered = this.#takeForcedSteps(positions, states);
@@ -127,16 +127,16 @@ class Search {
       if (entered !== undefined) {
         if (this.#knownCount === 0) {
           const order = this.#order.map(({ operation }) => operation);
-          return { kind: 'explained', order, configurations: this.#visited.size };
+          return { kind: 'explained', order, configurations: this.#visitedConfigurations.size };
         }
         stack.push(entered);
         entered = undefined;
       }
-      const why = this.#exceededLimit(steps);
-      if (why !== undefined) return { ...this.#furthestPoint('undecided'), kind: 'undecided', why };
+      const reason = this.#exceededLimit(steps);
+      if (reason !== undefined) return { ...this.#furthestPoint('undecided'), kind: 'undecided', reason };
       const top = stack.at(-1);
       if (top === undefined) return this.#furthestPoint('inexplicable');
-      const step = top.next[top.tried++];
+      const step = top.candidates[top.triedCount++];
       if (step === undefined) {
         stack.pop();
         this.#undoSteps(stack.at(-1)?.orderLength ?? 0);
@@ -150,7 +150,7 @@ class Search {
   #impossibleOperation(): ObjectOperation | undefined {
     const steps = this.#processes
       .flat()
-      .filter(({ isKnown, requiredState }) => isKnown && requiredState !== this.#initial);
+      .filter(({ isKnown, requiredState }) => isKnown && requiredState !== this.#initialState);
     return steps.find(({ operation, requiredState }) =>
       this.#objects[operation.object]!.isUnsatisfiable(requiredState),
     )?.operation;
@@ -185,16 +185,16 @@ class Search {
       }
     }
     const heads = this.#processes.map((steps, process) => steps[positions[process]!]);
-    const next = heads.filter((step): step is SearchOperation => step !== undefined && !step.isPure);
+    const candidates = heads.filter((step): step is SearchOperation => step !== undefined && !step.isPure);
     const name = `${positions.join()};${states.join()}`;
-    if (this.#visited.has(name)) return undefined;
-    this.#visited.add(name);
+    if (this.#visitedConfigurations.has(name)) return undefined;
+    this.#visitedConfigurations.add(name);
     if (this.#order.length > this.#longestOrder.length) {
       this.#longestOrder = [...this.#order];
       this.#currentConfiguration = { positions, states };
     }
-    next.sort((a, b) => returnTimeOf(a) - returnTimeOf(b) || a.operation.call - b.operation.call);
-    return { positions, states, orderLength: this.#order.length, next, tried: 0 };
+    candidates.sort((a, b) => returnTimeOf(a) - returnTimeOf(b) || a.operation.call - b.operation.call);
+    return { positions, states, orderLength: this.#order.length, candidates, triedCount: 0 };
   }
 
   #canRunNow(step: SearchOperation, state: number): boolean {
@@ -202,7 +202,7 @@ class Search {
     return (
       step.kind === 'write' &&
       step.isKnown &&
-      this.#objects[step.operation.object]!.ignores(state, step.producedState)
+      this.#objects[step.operation.object]!.areIndistinguishable(state, step.producedState)
     );
   }
 
@@ -252,7 +252,7 @@ class Search {
 
   #exceededLimit(steps: number): string | undefined {
     const { deadline, configurations } = this.#limits;
-    if (this.#visited.size > configurations)
+    if (this.#visitedConfigurations.size > configurations)
       return `the search stopped after ${configurations} configurations`;
     if (steps % STEPS_PER_CLOCK_READ === 0 && performance.now() > deadline) return 'the search timed out';
     return undefined;
@@ -265,10 +265,10 @@ class Search {
     const heads = this.#processes.map((steps, process) => steps[positions[process]!]);
     return {
       kind,
-      longest: this.#longestOrder.map(({ operation }) => operation),
-      blocked: heads.filter((step) => step?.isKnown).map((step) => step!.operation),
+      longestOrder: this.#longestOrder.map(({ operation }) => operation),
+      blockedOperations: heads.filter((step) => step?.isKnown).map((step) => step!.operation),
       states: states.map((state) => this.#states.state(state)),
-      configurations: this.#visited.size,
+      configurations: this.#visitedConfigurations.size,
     };
   }
 }
@@ -295,16 +295,16 @@ class StateDemand {
   }
 
   /** Whether no remaining operation can distinguish the two states. */
-  ignores(a: number, b: number): boolean {
+  areIndistinguishable(a: number, b: number): boolean {
     return this.#multiStateCount === 0 && !this.#neededCounts.get(a) && !this.#neededCounts.get(b);
   }
 
-  #adjustDemand({ isKnown, requiredState, producedState, kind }: SearchOperation, by: 1 | -1): void {
-    if (!hasSingleTransition(kind)) this.#multiStateCount += by;
+  #adjustDemand({ isKnown, requiredState, producedState, kind }: SearchOperation, delta: 1 | -1): void {
+    if (!hasSingleTransition(kind)) this.#multiStateCount += delta;
     if (requiredState !== NO_INDEX && isKnown)
-      this.#neededCounts.set(requiredState, (this.#neededCounts.get(requiredState) ?? 0) + by);
+      this.#neededCounts.set(requiredState, (this.#neededCounts.get(requiredState) ?? 0) + delta);
     if (producedState !== NO_INDEX)
-      this.#producerCounts.set(producedState, (this.#producerCounts.get(producedState) ?? 0) + by);
+      this.#producerCounts.set(producedState, (this.#producerCounts.get(producedState) ?? 0) + delta);
   }
 }
 

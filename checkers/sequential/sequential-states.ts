@@ -12,15 +12,15 @@ export class StateInterner {
 
   number(state: unknown): number {
     const { hash, equal } = this.#model;
-    const same = equal ?? Object.is;
+    const areEqual = equal ?? Object.is;
     // A model with `equal` but no `hash` uses a single bucket.
     const place = hash ? hash(state) : equal ? 0 : state;
-    let there = this.#numbersByHash.get(place);
-    if (!there) this.#numbersByHash.set(place, (there = []));
-    const known = there.find((number) => same(this.#states[number], state));
-    if (known !== undefined) return known;
+    let bucket = this.#numbersByHash.get(place);
+    if (!bucket) this.#numbersByHash.set(place, (bucket = []));
+    const existing = bucket.find((number) => areEqual(this.#states[number], state));
+    if (existing !== undefined) return existing;
     const number = this.#states.push(state) - 1;
-    there.push(number);
+    bucket.push(number);
     return number;
   }
 

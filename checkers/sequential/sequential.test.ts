@@ -84,14 +84,14 @@ const cases: readonly [name: string, history: string, verdict: string, summary: 
     /on key "x"/,
   ],
   [
-    'invalid: from nowhere',
+    'invalid: a read of a value that was never written',
     `0 0 invoke read x
      1 0 ok     read x 7`,
     'invalid',
     /no operation produces the state that read.*7.* \(op 0\) requires/,
   ],
   [
-    'invalid: its write failed',
+    'invalid: a read of the value of a failed write',
     `0 0 invoke write x 7
      1 0 fail   write x
      2 0 invoke read x
@@ -128,8 +128,8 @@ const cases: readonly [name: string, history: string, verdict: string, summary: 
     'invalid',
     /on key "x"/,
   ],
-  ['unknown: malformed', '0 0 ok read x', 'unknown', /malformed history/],
-  ['unknown: empty', '', 'unknown', /no operation/],
+  ['unknown: a malformed history', '0 0 ok read x', 'unknown', /malformed history/],
+  ['unknown: an empty history', '', 'unknown', /no operation/],
 ];
 
 describe('sequential', () => {
@@ -165,11 +165,11 @@ describe('sequential', () => {
 type Registers = { readonly [key: string]: Json };
 
 const applyToRegisters: ApplyOperation<Registers> = (state, f, value, key = '') => {
-  const there = state[key] ?? null;
-  if (f === 'read') return [state, there];
+  const currentValue = state[key] ?? null;
+  if (f === 'read') return [state, currentValue];
   if (f === 'write') return [{ ...state, [key]: value! }, undefined];
   const [expected, next] = value as readonly Json[];
-  return expected === there ? [{ ...state, [key]: next! }, true] : [state, false];
+  return expected === currentValue ? [{ ...state, [key]: next! }, true] : [state, false];
 };
 
 /** A reference implementation of registers, independent of the models and their hints. */
@@ -307,23 +307,25 @@ describe('properties of sequential', () => {
         const { verdict, details } = judge(new Sequential(register()), history);
         fc.pre(verdict === 'invalid');
         const { conflict, by } = details as SequentialDetails;
-        const named = conflict!.map(({ invoke }) => invoke);
+        const conflictIds = conflict!.map(({ invoke }) => invoke);
         const operations = operationsOf(history, ['read']).filter(
           ({ input }) => typeof by === 'string' || input.key === by.key,
         );
-        const hasOrderWith = (kept: readonly number[]): boolean => {
+        const hasOrderWith = (keptIds: readonly number[]): boolean => {
           const left = operations.filter(
             ({ id, input, output }) =>
-              kept.includes(id) || (input.f !== 'read' && (input.f !== 'cas' || output?.ok !== false)),
+              keptIds.includes(id) || (input.f !== 'read' && (input.f !== 'cas' || output?.ok !== false)),
           );
           return hasOrder<Registers>({}, step, left, precedesInProcess);
         };
-        expect(hasOrderWith(named), formatHistory(history)).toBe(false);
+        expect(hasOrderWith(conflictIds), formatHistory(history)).toBe(false);
         // Skip the minimality check if the updates alone are contradictory: the reported set is then just one of
         // several contradictions.
         if (!hasOrderWith([])) return;
-        for (const one of named) {
-          expect(hasOrderWith(named.filter((other) => other !== one)), formatHistory(history)).toBe(true);
+        for (const one of conflictIds) {
+          expect(hasOrderWith(conflictIds.filter((other) => other !== one)), formatHistory(history)).toBe(
+            true,
+          );
         }
       }),
       { numRuns: caseCount(500) },

@@ -80,7 +80,7 @@ export type BlockedOperation = ExplainedOperation & {
   readonly state: string;
 };
 
-const DEFAULT_TIMEOUT = 60_000;
+const DEFAULT_TIMEOUT_MS = 60_000;
 const DEFAULT_CONFIGURATIONS = 500_000;
 
 export class Sequential implements Checker {
@@ -95,7 +95,7 @@ export class Sequential implements Checker {
   constructor(model: Model, options: SequentialOptions = {}) {
     this.#model = model;
     this.#limits = {
-      timeout: DEFAULT_TIMEOUT,
+      timeout: DEFAULT_TIMEOUT_MS,
       configurations: DEFAULT_CONFIGURATIONS,
       nullReads: 'null',
       deadline: Infinity,
@@ -178,44 +178,50 @@ class SequentialCheck {
     return this.#startTime + this.#limits.timeout * share;
   }
 
-  #search(keys: readonly Key[], deadline: number, kept?: ReadonlySet<number>): SearchResult {
+  #search(keys: readonly Key[], deadline: number, keptIds?: ReadonlySet<number>): SearchResult {
     const { configurations } = this.#limits;
-    const processes = byProcess(keys).map((own) =>
-      kept ? own.filter(({ id, ...call }) => kept.has(id) || !changesNothing(this.#model, call)) : own,
+    const processes = byProcess(keys).map((processOperations) =>
+      keptIds
+        ? processOperations.filter(({ id, ...call }) => keptIds.has(id) || !changesNothing(this.#model, call))
+        : processOperations,
     );
     const found = findOrder(this.#model, processes, keys.length, { deadline, configurations });
     this.#configurations += found.configurations;
     return found;
   }
 
-  #validResult(by: SequentialDetails['by'], order: readonly number[] | null): CheckResult {
-    const details = { ...this.#commonDetails(by), order, blocked: [], conflict: null };
+  #validResult(method: SequentialDetails['by'], order: readonly number[] | null): CheckResult {
+    const details = { ...this.#commonDetails(method), order, blocked: [], conflict: null };
     const { operations, processes } = details;
-    const many = `${formatCount(operations, 'operation')} of ${processes} ${processes === 1 ? 'process' : 'processes'}`;
-    return checkResult('valid', `${many} are sequentially consistent`, details);
+    const countText = `${formatCount(operations, 'operation')} of ${processes} ${processes === 1 ? 'process' : 'processes'}`;
+    return checkResult('valid', `${countText} are sequentially consistent`, details);
   }
 
   #unknownResult(found: SearchResult & { kind: 'undecided' }): CheckResult {
-    const most = `the longest order found has ${formatCount(found.longest.length, 'operation')}`;
-    return checkResult('unknown', `no verdict: ${found.why}; ${most}`, {
+    const longestOrderText = `the longest order found has ${formatCount(found.longestOrder.length, 'operation')}`;
+    return checkResult('unknown', `no verdict: ${found.reason}; ${longestOrderText}`, {
       ...this.#commonDetails('search'),
-      order: operationIds(found.longest),
-      blocked: found.blocked.map((operation) => this.#toBlockedOperation(operation, found, this.#keys)),
+      order: operationIds(found.longestOrder),
+      blocked: found.blockedOperations.map((operation) =>
+        this.#toBlockedOperation(operation, found, this.#keys),
+      ),
       conflict: null,
     });
   }
 
   #invalidResult(found: SearchResult & { kind: 'inexplicable' }, keys: readonly Key[]): CheckResult {
     const key = keys.length === 1 ? keys[0]!.label : undefined;
-    const conflict = found.impossible ? [found.impossible] : this.#conflictingOperations(keys);
+    const conflict = found.impossibleOperation
+      ? [found.impossibleOperation]
+      : this.#conflictingOperations(keys);
     const details: SequentialDetails = {
       ...this.#commonDetails(key === undefined ? 'search' : { key }),
-      order: operationIds(found.longest),
-      blocked: found.blocked.map((operation) => this.#toBlockedOperation(operation, found, keys)),
+      order: operationIds(found.longestOrder),
+      blocked: found.blockedOperations.map((operation) => this.#toBlockedOperation(operation, found, keys)),
       conflict: conflict?.map((operation) => this.#toExplainedOperation(operation, keys)) ?? null,
     };
     const on = key === undefined || key === '' ? '' : ` on key ${JSON.stringify(key)}`;
-    const reason = found.impossible
+    const reason = found.impossibleOperation
       ? `no operation produces the state that ${describeOperations(details.conflict ?? [])} requires`
       : details.conflict === null || details.conflict.length === 0
         ? `${describeOperations(details.blocked)} would be next, but no order can continue from there`
@@ -257,13 +263,13 @@ class SequentialCheck {
     };
   }
 
-  #commonDetails(by: SequentialDetails['by']): Omit<SequentialDetails, 'order' | 'blocked' | 'conflict'> {
+  #commonDetails(method: SequentialDetails['by']): Omit<SequentialDetails, 'order' | 'blocked' | 'conflict'> {
     return {
       model: this.#model.name,
       operations: this.#keys.reduce((sum, { operations }) => sum + operations.length, 0),
       processes: byProcess(this.#keys).length,
       keys: this.#keys.length,
-      by,
+      by: method,
       configurations: this.#configurations,
       elapsed: performance.now() - this.#startTime,
     };
@@ -284,12 +290,14 @@ function byProcess(keys: readonly Key[]): readonly (readonly ObjectOperation[])[
   const processes = new Map<ProcessId, ObjectOperation[]>();
   for (const [object, { operations }] of keys.entries()) {
     for (const operation of operations) {
-      const own = processes.get(operation.process);
-      if (own) own.push({ object, ...operation });
+      const processOperations = processes.get(operation.process);
+      if (processOperations) processOperations.push({ object, ...operation });
       else processes.set(operation.process, [{ object, ...operation }]);
     }
   }
-  return [...processes.values()].map((own) => own.sort((a, b) => a.call - b.call));
+  return [...processes.values()].map((processOperations) =>
+    processOperations.sort((a, b) => a.call - b.call),
+  );
 }
 
 function operationIds(operations: readonly ObjectOperation[]): Json & readonly number[] {

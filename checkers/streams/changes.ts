@@ -17,7 +17,7 @@ interface WriteOperation {
   readonly changes: readonly Change[];
   outcome: 'ok' | 'fail' | 'unknown';
   /** The write's position, and the op that showed it. */
-  placed?: { readonly position: number; readonly op: number };
+  knownPosition?: { readonly position: number; readonly op: number };
 }
 
 export interface KnownPosition {
@@ -41,7 +41,7 @@ export class Changes {
   readonly #putsById = new Map<string, WriteOperation>();
   /** The deletions of each key that are pending or have an unknown outcome, oldest first. */
   readonly #unsettledDeletes = new Map<string, Set<WriteOperation>>();
-  readonly #pending = new Map<
+  readonly #pendingWrites = new Map<
     number,
     { readonly write: WriteOperation; readonly floor: KnownPosition | undefined }
   >();
@@ -51,7 +51,7 @@ export class Changes {
   }
 
   /** Records the invocation of a `put`, `delete` or `batch`. */
-  invoked(invocation: Op): void {
+  onInvocation(invocation: Op): void {
     const write: WriteOperation = {
       op: invocation.index,
       changes: changesOf(invocation),
@@ -65,12 +65,12 @@ export class Changes {
         throw new MalformedOpError(invocation, 'expected a unique value');
       else this.#putsById.set(idOf(change), write);
     }
-    this.#pending.set(write.op, { write, floor: this.highestAcknowledged });
+    this.#pendingWrites.set(write.op, { write, floor: this.highestAcknowledged });
   }
 
-  completed(invocation: Op, completion: Op): void {
-    const { write, floor } = this.#pending.get(invocation.index)!;
-    this.#pending.delete(write.op);
+  onCompletion(invocation: Op, completion: Op): void {
+    const { write, floor } = this.#pendingWrites.get(invocation.index)!;
+    this.#pendingWrites.delete(write.op);
     if (completion.type === 'info') return;
     write.outcome = completion.type === 'ok' ? 'ok' : 'fail';
     this.#unsettledDeletes.get(invocation.key ?? '')?.delete(write);
@@ -80,73 +80,78 @@ export class Changes {
     if (position === undefined) throw new MalformedOpError(completion, 'expected a position, as an integer');
     const other = this.knownPositions.get(position);
     if (floor !== undefined && position <= floor.position) {
-      const what = `op ${write.op} got position ${position}, although op ${floor.op} had already got ${floor.position}`;
-      this.#onBreach({ kind: 'position went back', what, ops: [floor.op, write.op] });
+      const description = `op ${write.op} got position ${position}, although op ${floor.op} had already got ${floor.position}`;
+      this.#onBreach({ kind: 'position went back', what: description, ops: [floor.op, write.op] });
     } else if (other !== undefined) {
-      const what = `op ${other.op} and op ${write.op} both got position ${position}`;
-      this.#onBreach({ kind: 'position reused', what, ops: [other.op, write.op] });
+      const description = `op ${other.op} and op ${write.op} both got position ${position}`;
+      this.#onBreach({ kind: 'position reused', what: description, ops: [other.op, write.op] });
     }
-    const known = this.#recordPosition(position, write.op, write);
-    if (position > (this.highestAcknowledged?.position ?? -Infinity)) this.highestAcknowledged = known;
+    const knownPosition = this.#recordPosition(position, write.op, write);
+    if (position > (this.highestAcknowledged?.position ?? -Infinity))
+      this.highestAcknowledged = knownPosition;
   }
 
   /**
    * Records a change event that a poll returned. `poll` and `end` are the op indices of the poll's invocation and
    * completion. Call only after all writes have been recorded, and in the order of `end`.
    */
-  received(event: ChangeEvent, poll: number, end: number): void {
+  recordEvent(event: ChangeEvent, poll: number, end: number): void {
     const { position, key, value } = event;
-    const got = `op ${poll} received ${changeText(event)} at position ${position}`;
-    const breach = (kind: string, why: string, other?: number): void =>
-      this.#onBreach({ kind, what: `${got}, ${why}`, ops: other === undefined ? [poll] : [other, poll] });
-    const known = this.knownPositions.get(position);
-    if (known !== undefined && !known.changes.some((change) => idOf(change) === idOf(event)))
+    const receivedText = `op ${poll} received ${changeText(event)} at position ${position}`;
+    const breach = (kind: string, reason: string, other?: number): void =>
+      this.#onBreach({
+        kind,
+        what: `${receivedText}, ${reason}`,
+        ops: other === undefined ? [poll] : [other, poll],
+      });
+    const knownPosition = this.knownPositions.get(position);
+    if (knownPosition !== undefined && !knownPosition.changes.some((change) => idOf(change) === idOf(event)))
       return breach(
         'conflicting event',
-        `where op ${known.op} has ${changeText(known.changes[0]!)}`,
-        known.op,
+        `where op ${knownPosition.op} has ${changeText(knownPosition.changes[0]!)}`,
+        knownPosition.op,
       );
     const write =
       value === null
-        ? (known?.write ?? this.#unsettledDeletes.get(key)?.values().next().value)
+        ? (knownPosition?.write ?? this.#unsettledDeletes.get(key)?.values().next().value)
         : this.#putsById.get(idOf(event));
     if (write === undefined) return breach('phantom event', 'which no operation can have written there');
     if (write.outcome === 'fail') return breach('phantom event', `although op ${write.op} failed`, write.op);
     if (write.op > end) return breach('phantom event', `before op ${write.op} was invoked`, write.op);
-    if (known !== undefined) return;
+    if (knownPosition !== undefined) return;
     // A deletion takes effect at most once, so it cannot account for another position.
     if (value === null) this.#unsettledDeletes.get(key)!.delete(write);
-    if (write.placed === undefined) return void this.#recordPosition(position, poll, write);
-    const { op } = write.placed;
-    breach('conflicting event', `which op ${op} has at position ${write.placed.position}`, op);
+    if (write.knownPosition === undefined) return void this.#recordPosition(position, poll, write);
+    const { op } = write.knownPosition;
+    breach('conflicting event', `which op ${op} has at position ${write.knownPosition.position}`, op);
   }
 
   /**
    * Returns the known changes that nothing can have overwritten, in ascending order of position. Call only after all
    * events have been recorded.
    */
-  latest(): readonly KnownPosition[] {
+  latestChanges(): readonly KnownPosition[] {
     const deletes = [...this.#unsettledDeletes.values()].flatMap((writes) => [...writes]);
     // A write that has neither failed nor been seen may have any position.
     const unplaced = [...this.#putsById.values(), ...deletes].filter(
-      ({ outcome, placed }) => outcome === 'unknown' && placed === undefined,
+      ({ outcome, knownPosition }) => outcome === 'unknown' && knownPosition === undefined,
     );
     const overwritten = new Set(unplaced.flatMap(({ changes }) => changes.map(({ key }) => key)));
     return [...this.knownPositions.values()]
       .sort((a, b) => b.position - a.position)
-      .flatMap((known) => {
-        const changes = known.changes.filter(({ key }) => !overwritten.has(key));
+      .flatMap((knownPosition) => {
+        const changes = knownPosition.changes.filter(({ key }) => !overwritten.has(key));
         for (const { key } of changes) overwritten.add(key);
-        return changes.length > 0 ? [{ ...known, changes }] : [];
+        return changes.length > 0 ? [{ ...knownPosition, changes }] : [];
       })
       .reverse();
   }
 
   #recordPosition(position: number, op: number, write: WriteOperation): KnownPosition {
-    write.placed = { position, op };
-    const known = { position, changes: write.changes, op, write };
-    if (!this.knownPositions.has(position)) this.knownPositions.set(position, known);
-    return known;
+    write.knownPosition = { position, op };
+    const knownPosition = { position, changes: write.changes, op, write };
+    if (!this.knownPositions.has(position)) this.knownPositions.set(position, knownPosition);
+    return knownPosition;
   }
 }
 

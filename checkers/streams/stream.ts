@@ -11,7 +11,7 @@ export type Delivery = (typeof DELIVERY_GUARANTEES)[number];
 export interface Store {
   readonly delivery: Delivery;
   /** The changes that a stream must not skip, in ascending order of position. */
-  readonly known: readonly KnownPosition[];
+  readonly knownChanges: readonly KnownPosition[];
   /** Returns whether a trim up to `position` was invoked before op `index` and did not fail. */
   wasTrimmed(position: number, index: number): boolean;
   onBreach(breach: RuleViolation): void;
@@ -19,17 +19,17 @@ export interface Store {
 
 export class Stream {
   /** The lowest position that may come next. */
-  next: number;
+  nextPosition: number;
   isOpen = true;
   /** The number of events that were delivered again. */
-  repeats = 0;
+  redeliveryCount = 0;
   /** The number of gaps that a poll of unknown outcome explains. */
   excusedGaps = 0;
   readonly #name: string;
   readonly #store: Store;
   readonly #startPosition: number;
   /** The op that last set `next`, with a description for error messages. */
-  #lastAdvance: { readonly op: number; readonly what: string };
+  #lastAdvance: { readonly op: number; readonly description: string };
   /** True after a poll of unknown outcome, which may have consumed items without returning them. */
   #mayHaveMissed = false;
   /** After a progress notice past a gap: the lowest position that it overtook and that has not arrived since. */
@@ -37,10 +37,10 @@ export class Stream {
 
   constructor(name: string, from: number, open: number, store: Store) {
     this.#name = name;
-    this.next = from;
+    this.nextPosition = from;
     this.#store = store;
     this.#startPosition = from;
-    this.#lastAdvance = { op: open, what: `was opened from position ${from}` };
+    this.#lastAdvance = { op: open, description: `was opened from position ${from}` };
   }
 
   recordLostPoll(): void {
@@ -65,78 +65,91 @@ export class Stream {
   /** Checks consecutive events of one batch that have the same position. */
   #deliver(events: readonly ChangeEvent[], poll: number): void {
     const { position } = events[0]!;
-    const got = `position ${position}`;
+    const receivedText = `position ${position}`;
     const mayRepeat = this.#store.delivery === 'at-least-once';
-    if (position < this.next && mayRepeat) return void (this.repeats += events.length);
+    if (position < this.nextPosition && mayRepeat) return void (this.redeliveryCount += events.length);
     // The notice was reported. Reporting its overtaken events too would hide real reordering under the same signature.
-    if (position < this.next && position >= this.#lowestSkippedPosition)
+    if (position < this.nextPosition && position >= this.#lowestSkippedPosition)
       return void (this.#lowestSkippedPosition = position + 1);
-    if (position < this.next) {
-      const kind = this.next === this.#startPosition ? 'event before the start' : 'event out of order';
-      return this.#reportViolation(kind, `received ${got}`, poll);
+    if (position < this.nextPosition) {
+      const kind =
+        this.nextPosition === this.#startPosition ? 'event before the start' : 'event out of order';
+      return this.#reportViolation(kind, `received ${receivedText}`, poll);
     }
     this.#lowestSkippedPosition = Infinity;
-    this.#advancePast(events, position, got, poll);
+    this.#advancePast(events, position, receivedText, poll);
     const keys = new Set(events.map(({ key }) => key));
-    const known = this.#firstKnownFrom(position);
+    const knownPosition = this.#firstKnownFrom(position);
     // Events that share no key with the known change are a conflict, which `Changes` reports.
-    const isSameWrite = known?.position === position && known.write.changes.some(({ key }) => keys.has(key));
-    const absent = isSameWrite ? known.changes.find(({ key }) => !keys.has(key)) : undefined;
-    const subject = `stream ${this.#name} received ${got} in op ${poll}`;
-    this.repeats += events.length - keys.size;
+    const isSameWrite =
+      knownPosition?.position === position && knownPosition.write.changes.some(({ key }) => keys.has(key));
+    const absent = isSameWrite ? knownPosition.changes.find(({ key }) => !keys.has(key)) : undefined;
+    const subject = `stream ${this.#name} received ${receivedText} in op ${poll}`;
+    this.redeliveryCount += events.length - keys.size;
     if (keys.size < events.length && !mayRepeat)
       this.#store.onBreach({ kind: 'duplicate event', what: `${subject} with a key twice`, ops: [poll] });
     else if (absent !== undefined) {
-      const what = `${subject} without ${changeText(absent)}, which op ${known!.write.op} wrote in the same batch`;
-      this.#store.onBreach({ kind: 'partial batch', what, ops: [known!.write.op, poll] });
+      const description = `${subject} without ${changeText(absent)}, which op ${knownPosition!.write.op} wrote in the same batch`;
+      this.#store.onBreach({
+        kind: 'partial batch',
+        what: description,
+        ops: [knownPosition!.write.op, poll],
+      });
     }
   }
 
   /** Advances the stream past `item`, and reports a known change below the position `limit` that was not delivered. */
-  #advancePast(item: StreamItem, limit: number, got: string, poll: number): void {
-    const missed = this.#firstKnownFrom(this.next);
+  #advancePast(item: StreamItem, limit: number, receivedText: string, poll: number): void {
+    const missed = this.#firstKnownFrom(this.nextPosition);
     const isGap = missed !== undefined && missed.position < limit;
     if (isGap && this.#mayHaveMissed) this.excusedGaps++;
     else if (isGap) {
       const change = `${changeText(missed.changes[0]!)} at position ${missed.position} (op ${missed.op})`;
       const kind = 'progress' in item ? 'progress past a gap' : 'missed event';
-      this.#reportViolation(kind, `received ${got}`, poll, `, skipping ${change}`, missed.op);
-      if ('progress' in item) this.#lowestSkippedPosition = Math.min(this.#lowestSkippedPosition, this.next);
+      this.#reportViolation(kind, `received ${receivedText}`, poll, `, skipping ${change}`, missed.op);
+      if ('progress' in item)
+        this.#lowestSkippedPosition = Math.min(this.#lowestSkippedPosition, this.nextPosition);
     }
-    const next = positionAfter(item, this.next);
-    if (next === this.next) return;
-    this.next = next;
-    this.#lastAdvance = { op: poll, what: `received ${got}` };
+    const next = positionAfter(item, this.nextPosition);
+    if (next === this.nextPosition) return;
+    this.nextPosition = next;
+    this.#lastAdvance = { op: poll, description: `received ${receivedText}` };
     this.#mayHaveMissed = false;
   }
 
   #closeStream(oldest: number | undefined, poll: number, end: number): void {
     this.isOpen = false;
     if (oldest === undefined) return;
-    const told = `was told that the oldest position is ${oldest}`;
-    if (oldest <= Math.min(this.next, this.#lowestSkippedPosition))
-      this.#reportViolation('wrong end of stream', told, poll, ', although it needs nothing older');
+    const trimText = `was told that the oldest position is ${oldest}`;
+    if (oldest <= Math.min(this.nextPosition, this.#lowestSkippedPosition))
+      this.#reportViolation('wrong end of stream', trimText, poll, ', although it needs nothing older');
     else if (!this.#store.wasTrimmed(oldest, end))
-      this.#reportViolation('wrong end of stream', told, poll, ', although nothing had trimmed that far');
+      this.#reportViolation('wrong end of stream', trimText, poll, ', although nothing had trimmed that far');
   }
 
-  #reportViolation(kind: string, what: string, poll: number, rest = '', ...others: readonly number[]): void {
-    const since = this.#lastAdvance;
+  #reportViolation(
+    kind: string,
+    description: string,
+    poll: number,
+    rest = '',
+    ...others: readonly number[]
+  ): void {
+    const lastAdvance = this.#lastAdvance;
     this.#store.onBreach({
       kind,
-      what: `stream ${this.#name} ${since.what} in op ${since.op}, and then ${what} in op ${poll}${rest}`,
-      ops: [...new Set([...others, since.op, poll])],
+      what: `stream ${this.#name} ${lastAdvance.description} in op ${lastAdvance.op}, and then ${description} in op ${poll}${rest}`,
+      ops: [...new Set([...others, lastAdvance.op, poll])],
     });
   }
 
   #firstKnownFrom(position: number): KnownPosition | undefined {
-    const { known } = this.#store;
-    let [low, high] = [0, known.length];
+    const { knownChanges } = this.#store;
+    let [low, high] = [0, knownChanges.length];
     while (low < high) {
       const middle = (low + high) >> 1;
-      if (known[middle]!.position < position) low = middle + 1;
+      if (knownChanges[middle]!.position < position) low = middle + 1;
       else high = middle;
     }
-    return known[low];
+    return knownChanges[low];
   }
 }

@@ -37,7 +37,7 @@ export interface WatchOptions {
 interface StreamSummary {
   readonly streams: readonly Stream[];
   /** The streams that the final reads polled. */
-  readonly final: ReadonlyMap<string, Stream>;
+  readonly finalStreams: ReadonlyMap<string, Stream>;
   /** For each stream, the op indices of its opening and of the end of its last successful poll. */
   readonly spans: readonly (readonly [from: number, until: number])[];
 }
@@ -75,17 +75,22 @@ export class Watch implements Checker {
   finish(): CheckResult {
     if (this.#problem !== undefined) return checkResult('unknown', this.#problem);
     const events = this.#recordPolledEvents();
-    const { streams, final, spans } = this.#followStreams();
+    const { streams, finalStreams, spans } = this.#followStreams();
     if (this.#breaches.length > 0) return resultForBreaches('watch', this.#breaches);
     if (events === 0) return checkResult('unknown', 'no stream delivered an event');
     const last = this.#changes.highestAcknowledged?.position ?? -Infinity;
-    const behind = [...final].find(([, { isOpen, next }]) => isOpen && next <= last);
-    if (behind !== undefined)
+    const laggingStream = [...finalStreams].find(
+      ([, { isOpen, nextPosition }]) => isOpen && nextPosition <= last,
+    );
+    if (laggingStream !== undefined)
       return checkResult(
         'unknown',
-        `stream ${behind[0]} had not received position ${last} by the end of the run`,
+        `stream ${laggingStream[0]} had not received position ${last} by the end of the run`,
       );
-    if (this.#finalReads < Infinity && ![...final.values()].some(({ next }) => next > last))
+    if (
+      this.#finalReads < Infinity &&
+      ![...finalStreams.values()].some(({ nextPosition }) => nextPosition > last)
+    )
       return checkResult('unknown', `no stream had received position ${last} by the end of the run`);
     const faults = this.#faults.faults.filter(wasActive);
     if (
@@ -94,17 +99,17 @@ export class Watch implements Checker {
     )
       return checkResult('unknown', 'no stream was open when a fault began');
     const changes = formatCount(this.#changes.knownPositions.size, 'change');
-    const repeats = streams.reduce((sum, stream) => sum + stream.repeats, 0);
+    const repeats = streams.reduce((sum, stream) => sum + stream.redeliveryCount, 0);
     const gaps = streams.reduce((sum, stream) => sum + stream.excusedGaps, 0);
     const excused = gaps > 0 && `with ${formatCount(gaps, 'gap')} after a poll of unknown outcome`;
-    const how = {
+    const deliveryText = {
       'exactly-once': `in order and ${excused || 'without gaps'}`,
       'at-least-once': `${excused || 'without gaps'} and with ${formatCount(repeats, 'repeat')}`,
       latest: `in order and ${excused || 'with the last change of each key'}`,
     }[this.#delivery];
     return checkResult(
       'valid',
-      `${formatCount(streams.length, 'stream')} delivered ${formatCount(events, 'event')} of ${changes}, ${how}`,
+      `${formatCount(streams.length, 'stream')} delivered ${formatCount(events, 'event')} of ${changes}, ${deliveryText}`,
     );
   }
 
@@ -112,7 +117,7 @@ export class Watch implements Checker {
     const { f, index, value } = invocation;
     if (!WATCH_FUNCTIONS.includes(f))
       throw new MalformedOpError(invocation, `expected ${WATCH_FUNCTIONS.join(', ')}`);
-    if (WRITE_FUNCTIONS.includes(f)) this.#changes.invoked(invocation);
+    if (WRITE_FUNCTIONS.includes(f)) this.#changes.onInvocation(invocation);
     else if (f === 'trim')
       this.#trimPositions.set(index, parsePosition(value) ?? throwMalformed(invocation, 'a position'));
   }
@@ -121,7 +126,7 @@ export class Watch implements Checker {
     const { f, key = '', index, value } = invocation;
     const isOk = completion.type === 'ok';
     const step = { stream: key, op: index, end: completion.index };
-    if (WRITE_FUNCTIONS.includes(f)) this.#changes.completed(invocation, completion);
+    if (WRITE_FUNCTIONS.includes(f)) this.#changes.onCompletion(invocation, completion);
     // Any other operation that failed had no effect.
     else if (completion.type === 'fail') this.#trimPositions.delete(index);
     else if (f === 'close') this.#streamOperations.push({ ...step, f });
@@ -141,7 +146,7 @@ export class Watch implements Checker {
     for (const step of this.#streamOperations) {
       const items = step.f === 'poll' ? (step.items ?? []) : [];
       for (const event of items.flatMap((item) => ('length' in item ? item : []))) {
-        this.#changes.received(event, step.op, step.end);
+        this.#changes.recordEvent(event, step.op, step.end);
         count++;
       }
     }
@@ -152,33 +157,33 @@ export class Watch implements Checker {
     const trims = [...this.#trimPositions];
     const store: Store = {
       delivery: this.#delivery,
-      known:
+      knownChanges:
         this.#delivery === 'latest'
-          ? this.#changes.latest()
+          ? this.#changes.latestChanges()
           : [...this.#changes.knownPositions.values()].sort((a, b) => a.position - b.position),
       wasTrimmed: (position, index) =>
         trims.findLast(([op, trimmed]) => op < index && trimmed >= position) !== undefined,
       onBreach: (breach) => this.#breaches.push(breach),
     };
-    const [open, final] = [new Map<string, Stream>(), new Map<string, Stream>()];
+    const [open, finalStreams] = [new Map<string, Stream>(), new Map<string, Stream>()];
     const spans = new Map<Stream, readonly [number, number]>();
     // A poll may return before the `open` that it overlaps, so an `open` counts from its invocation.
     const startOf = (step: StreamOperation): number => (step.f === 'open' ? step.op : step.end);
     for (const step of this.#streamOperations.toSorted((a, b) => startOf(a) - startOf(b))) {
       const stream = open.get(step.stream);
       if (step.f === 'open') {
-        const opened = new Stream(step.stream, step.from, step.op, store);
-        open.set(step.stream, opened);
-        spans.set(opened, [step.op, step.op]);
+        const openedStream = new Stream(step.stream, step.from, step.op, store);
+        open.set(step.stream, openedStream);
+        spans.set(openedStream, [step.op, step.op]);
       } else if (step.f === 'close') open.delete(step.stream);
       else if (step.items === undefined) stream?.recordLostPoll();
       else if (stream !== undefined) {
         for (const item of step.items) stream.checkItem(item, step.op, step.end);
         spans.set(stream, [spans.get(stream)![0], step.end]);
-        if (step.op > this.#finalReads) final.set(step.stream, stream);
+        if (step.op > this.#finalReads) finalStreams.set(step.stream, stream);
       }
     }
-    return { streams: [...spans.keys()], final, spans: [...spans.values()] };
+    return { streams: [...spans.keys()], finalStreams, spans: [...spans.values()] };
   }
 }
 

@@ -59,9 +59,9 @@ export function simulate<S>(
     for (const [process, call] of open) {
       const { f, key, value, end, answer } = call;
       const takeEffect = (): void => {
-        const [after, given] = apply(state, f, value, key);
+        const [after, result] = apply(state, f, value, key);
         state = after;
-        call.answer = { value: given };
+        call.answer = { value: result };
       };
       const complete = (): void => {
         record(call, end, end === 'ok' ? answer?.value : undefined);
@@ -79,7 +79,7 @@ export function simulate<S>(
 /** An arbitrary for calls of these functions, with generated values, and a schedule. */
 export function arbitraryCalls(
   functions: { readonly [f: string]: fc.Arbitrary<Json | undefined> },
-  most: number,
+  maxLength: number,
   keys: readonly (string | undefined)[] = [undefined],
 ): fc.Arbitrary<{ readonly calls: PlannedCall[]; readonly schedule: number[] }> {
   const call = fc.oneof(
@@ -94,8 +94,8 @@ export function arbitraryCalls(
     ),
   );
   return fc.record({
-    calls: fc.array(call, { maxLength: most }),
-    schedule: fc.array(fc.nat(11), { minLength: 3 * most, maxLength: 3 * most }),
+    calls: fc.array(call, { maxLength }),
+    schedule: fc.array(fc.nat(11), { minLength: 3 * maxLength, maxLength: 3 * maxLength }),
   });
 }
 

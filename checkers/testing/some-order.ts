@@ -45,11 +45,11 @@ export function operationsOf(history: readonly Op[], reads: readonly string[]): 
 /** Converts an `ApplyOperation` function to a model's step function. */
 export function toStepFunction<S>(
   apply: ApplyOperation<S>,
-  same: (a: Json, b: Json) => boolean,
+  areEqual: (a: Json, b: Json) => boolean,
 ): StepFunction<S> {
   return (state, { f, value }, output) => {
     const [after, answer] = apply(state, f, value);
     if (answer === undefined || output === undefined) return after;
-    return same(answer, output.value ?? null) ? after : ILLEGAL;
+    return areEqual(answer, output.value ?? null) ? after : ILLEGAL;
   };
 }

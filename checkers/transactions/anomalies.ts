@@ -28,10 +28,10 @@ const ORDER_DEPENDENT_ANOMALIES: readonly ReadAnomaly['name'][] = [
 
 export function anomaliesOf(
   evidence: ProofEvidence,
-  { judged: { broken, misreads = [] }, dependencies }: LevelCheckResult,
-  requested: Level,
+  { judgement: { violatedLevels, misreads = [] }, dependencies }: LevelCheckResult,
+  requestedLevel: Level,
 ): { readonly broken: readonly LevelAnomaly[]; readonly others: readonly LevelAnomaly[] } {
-  const violates = (level: Level): boolean => implies(requested, level);
+  const violates = (level: Level): boolean => implies(requestedLevel, level);
   const kindOf = (misread: ReadAnomaly): string =>
     misread.name === 'internal'
       ? describeInternalAnomaly(new ProofLabels(evidence), misread).title!
@@ -46,23 +46,23 @@ export function anomaliesOf(
     if (!kinds.get(kind)?.push(misread)) kinds.set(kind, [misread]);
   }
   const described = (level: Level): LevelAnomaly => {
-    const proof = broken.get(level)!;
-    const alike = proof.kind === 'misread' ? kinds.get(kindOf(proof.misread)) : undefined;
-    return { level, ...anomalyOf(evidence, alike ? firstReadProof(alike) : proof) };
+    const proof = violatedLevels.get(level)!;
+    const similarMisreads = proof.kind === 'misread' ? kinds.get(kindOf(proof.misread)) : undefined;
+    return { level, ...anomalyOf(evidence, similarMisreads ? firstReadProof(similarMisreads) : proof) };
   };
-  const levels = weakestLevels([...broken.keys()]);
+  const levels = weakestLevels([...violatedLevels.keys()]);
   const first = levels.toSorted((a, b) => Number(violates(b)) - Number(violates(a))).map(described);
 
   // The weakest level that each further proof violates.
-  const further = [...broken.keys()].filter(
+  const furtherLevels = [...violatedLevels.keys()].filter(
     (level) =>
       violates(level) &&
       !levels.includes(level) &&
-      ![...broken].some(
-        ([other, proof]) => other !== level && proof === broken.get(level) && implies(level, other),
+      ![...violatedLevels].some(
+        ([other, proof]) => other !== level && proof === violatedLevels.get(level) && implies(level, other),
       ),
   );
-  const isCounted = dependencies !== undefined && broken.has(requested) && disordered.size === 0;
+  const isCounted = dependencies !== undefined && violatedLevels.has(requestedLevel) && disordered.size === 0;
   const cycles = (isCounted ? cycleCensus(evidence.recording, dependencies) : [])
     .filter(({ level }) => violates(level))
     .map(({ level, proof }) => ({ level, ...anomalyOf(evidence, proof) }));
@@ -73,19 +73,20 @@ export function anomaliesOf(
   const candidates = [
     ...[...kinds.values()]
       .filter(([misread]) => violates(WEAKEST_LEVEL_BY_ANOMALY[misread!.name]))
-      .map((alike) => ({
-        level: WEAKEST_LEVEL_BY_ANOMALY[alike[0]!.name],
-        ...anomalyOf(evidence, firstReadProof(alike)),
+      .map((similarMisreads) => ({
+        level: WEAKEST_LEVEL_BY_ANOMALY[similarMisreads[0]!.name],
+        ...anomalyOf(evidence, firstReadProof(similarMisreads)),
       })),
-    ...further.map(described),
+    ...furtherLevels.map(described),
     ...cycles,
   ];
-  const shown = new Set(first.map(titleOf));
+  const shownTitles = new Set(first.map(titleOf));
   // A fractured read is also a cycle. Do not report the same transactions twice under different anomaly names.
   const isRepeated = (anomaly: Anomaly): boolean =>
     anomaly.circle !== undefined && first.some((other) => membersOf(other) === membersOf(anomaly));
   const others = candidates.filter(
-    (anomaly) => !isRepeated(anomaly) && !shown.has(titleOf(anomaly)) && shown.add(titleOf(anomaly)),
+    (anomaly) =>
+      !isRepeated(anomaly) && !shownTitles.has(titleOf(anomaly)) && shownTitles.add(titleOf(anomaly)),
   );
   return { broken: first.map(counted), others: others.map(counted) };
 }

@@ -13,8 +13,13 @@ const writesOf = (steps: Transaction, key: string): Json[] =>
   steps.flatMap(([f, other, value]) => (f !== 'r' && other === key ? [value] : []));
 
 /** Returns what a read shows if it sees the transactions `visible` and then the reader's own earlier steps. */
-function resultOf(write: Write, key: string, visible: readonly Transaction[], own: Transaction): Json {
-  const values = [...visible, own].flatMap((steps) => writesOf(steps, key));
+function resultOf(
+  write: Write,
+  key: string,
+  visible: readonly Transaction[],
+  transaction: Transaction,
+): Json {
+  const values = [...visible, transaction].flatMap((steps) => writesOf(steps, key));
   return write === 'append' ? values : (values.at(-1) ?? null);
 }
 
@@ -22,16 +27,19 @@ function resultOf(write: Write, key: string, visible: readonly Transaction[], ow
 function randomHistory(seed: number, write: Write): readonly Transaction[] {
   const { int } = createRandom(seed);
   let values = 0;
-  const asked = Array.from({ length: 3 + int(3) }, (): Transaction =>
+  const invokedTransactions = Array.from({ length: 3 + int(3) }, (): Transaction =>
     Array.from({ length: 2 + int(3) }, () => {
       const key = 'xyz'[int(3)]!;
       return int(2) === 0 ? ['r', key, null] : [write, key, ++values];
     }),
   );
-  return asked.map((steps, reader) =>
+  return invokedTransactions.map((steps, reader) =>
     steps.map((step, at) => {
       if (step[0] !== 'r') return step;
-      const others = int(12) === 0 ? asked.toSpliced(reader, 1).toReversed() : asked.slice(0, reader);
+      const others =
+        int(12) === 0
+          ? invokedTransactions.toSpliced(reader, 1).toReversed()
+          : invokedTransactions.slice(0, reader);
       const visible = others.slice(0, others.length - int(2) * int(others.length + 1));
       return ['r', step[1], resultOf(write, step[1], visible, int(30) === 0 ? [] : steps.slice(0, at))];
     }),
@@ -74,10 +82,10 @@ function hasValidOrder(
 
 function check(transactions: readonly Transaction[]) {
   const checker = new Transactions('monotonic-atomic-view');
-  const asked = (steps: Transaction): Json =>
+  const withoutResults = (steps: Transaction): Json =>
     steps.map(([f, key, value]) => [f, key, f === 'r' ? null : value]);
   [
-    ...transactions.map((steps, process) => ({ process, type: 'invoke', value: asked(steps) })),
+    ...transactions.map((steps, process) => ({ process, type: 'invoke', value: withoutResults(steps) })),
     ...transactions.map((value, process) => ({ process, type: 'ok', value })),
   ].forEach((op, index) => checker.push({ ...op, index, time: index, f: 'txn' } as Op));
   return checker.finish();

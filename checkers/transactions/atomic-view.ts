@@ -21,43 +21,43 @@ interface LaterRead extends Omit<ReadAnomaly, 'name'> {
  * Returns a proof if the level is violated. Reads of a register value that has several possible writers are left out, so
  * a history with such reads is at best undecided. The elements of lists must be unique.
  */
-export function atomicViewOf(cast: ProofLabels): Proof | 'holds' | 'undecided' {
-  const graph = new Graph(cast.recording.length);
-  const { later, unseen, hasAmbiguous } = laterReads(cast, graph);
-  if (unseen.length > 0)
+export function atomicViewOf(labels: ProofLabels): Proof | 'holds' | 'undecided' {
+  const graph = new Graph(labels.recording.length);
+  const { laterReads: later, readsMissingOwnWrites, hasAmbiguous } = laterReads(labels, graph);
+  if (readsMissingOwnWrites.length > 0)
     return {
       kind: 'misread',
-      misread: unseen[0]!,
-      more: new Set(unseen.map(({ reader }) => reader)).size - 1,
+      misread: readsMissingOwnWrites[0]!,
+      more: new Set(readsMissingOwnWrites.map(({ reader }) => reader)).size - 1,
     };
-  return findViolation(cast, graph, later) ?? (hasAmbiguous ? 'undecided' : 'holds');
+  return findViolation(labels, graph, later) ?? (hasAmbiguous ? 'undecided' : 'holds');
 }
 
-function findViolation(cast: ProofLabels, graph: Graph, later: readonly LaterRead[]): Proof | undefined {
-  const { writers, isOfRegisters } = cast.recording;
+function findViolation(labels: ProofLabels, graph: Graph, later: readonly LaterRead[]): Proof | undefined {
+  const { writers, isOfRegisters } = labels.recording;
   const isOlder = ({ returned, key, element, other }: LaterRead): boolean => {
     if (!isOfRegisters) return !returned.includes(element);
     const [value = -1] = returned;
     if (value < 0 || writers.at(value) < 0) return true;
     return (
-      writers.at(value) !== other && cast.reads(other, key).some(({ elements }) => elements[0] === value)
+      writers.at(value) !== other && labels.reads(other, key).some(({ elements }) => elements[0] === value)
     );
   };
   const stale = later.filter(isOlder);
   if (stale.length > 0) {
-    const more = new Set(stale.map(({ reader }) => reader)).size - 1;
-    return { kind: 'misread', misread: { ...stale[0]!, name: 'non-monotonic view' }, more };
+    const similarCount = new Set(stale.map(({ reader }) => reader)).size - 1;
+    return { kind: 'misread', misread: { ...stale[0]!, name: 'non-monotonic view' }, more: similarCount };
   }
   if (!isOfRegisters) return undefined;
   // If a reader has seen a transaction, any other value that the reader then gets for one of that transaction's keys
   // must be newer than that transaction's write.
   const sourceOf = ({ returned }: LaterRead): number => writers.at(returned[0]!);
   for (const read of later) graph.add(read.other, sourceOf(read), WRITE_WRITE);
-  const [members] = stronglyConnectedComponents(graph, { kinds: WRITE_READ | WRITE_WRITE }).cyclic;
+  const [members] = stronglyConnectedComponents(graph, { kinds: WRITE_READ | WRITE_WRITE }).cyclicComponents;
   if (members === undefined) return undefined;
-  const inside = new Set(members);
+  const memberSet = new Set(members);
   const causes = later.filter(
-    (read) => read.other !== sourceOf(read) && inside.has(read.other) && inside.has(sourceOf(read)),
+    (read) => read.other !== sourceOf(read) && memberSet.has(read.other) && memberSet.has(sourceOf(read)),
   );
   return {
     kind: 'exhausted',
@@ -69,17 +69,17 @@ function findViolation(cast: ProofLabels, graph: Graph, later: readonly LaterRea
 
 interface ClassifiedReads {
   /** The reads that a transaction made after seeing another writer of the same key, and that lack that writer's element. */
-  readonly later: readonly LaterRead[];
+  readonly laterReads: readonly LaterRead[];
   /** The reads that lack a write of their own transaction. */
-  readonly unseen: readonly ReadAnomaly[];
+  readonly readsMissingOwnWrites: readonly ReadAnomaly[];
   readonly hasAmbiguous: boolean;
 }
 
 /** Also adds the write-read edges to `graph`. */
-function laterReads(cast: ProofLabels, graph: Graph): ClassifiedReads {
-  const { recording } = cast;
-  const { writers, outcomes, length, isOfRegisters, repeats, keys } = recording;
-  const [found, unseen]: [LaterRead[], ReadAnomaly[]] = [[], []];
+function laterReads(labels: ProofLabels, graph: Graph): ClassifiedReads {
+  const { recording } = labels;
+  const { writers, outcomes, length, isOfRegisters, repeatedWrites, keys } = recording;
+  const [found, readsMissingOwnWrites]: [LaterRead[], ReadAnomaly[]] = [[], []];
   let hasAmbiguous = false;
   for (let reader = 0; reader < length; reader++) {
     if (outcomes.at(reader) !== OK) continue;
@@ -88,22 +88,29 @@ function laterReads(cast: ProofLabels, graph: Graph): ClassifiedReads {
     const sources = new Set([reader, -1]);
     /** By key: the elements with which the reader's next read must end. */
     const written = new Map<number, readonly number[]>();
-    for (const access of cast.accesses(reader)) {
+    for (const access of labels.accesses(reader)) {
       const { key } = access;
-      const own = written.get(key) ?? [];
+      const ownElements = written.get(key) ?? [];
       if (!access.isRead) {
-        written.set(key, [...(isOfRegisters ? [] : own), recording.canonicalElement(access.element)]);
+        written.set(key, [...(isOfRegisters ? [] : ownElements), recording.canonicalElement(access.element)]);
         continue;
       }
       const returned = access.elements;
-      const missing = own.find((element, at) => returned.at(at - own.length) !== element);
+      const missing = ownElements.find((element, at) => returned.at(at - ownElements.length) !== element);
       if (missing !== undefined)
-        unseen.push({ name: 'internal', reader, key, element: missing, other: -1, isOwnWrite: true });
-      if (isOfRegisters && own.length > 0) continue;
-      const seen = returned.at(-1 - own.length);
+        readsMissingOwnWrites.push({
+          name: 'internal',
+          reader,
+          key,
+          element: missing,
+          other: -1,
+          isOwnWrite: true,
+        });
+      if (isOfRegisters && ownElements.length > 0) continue;
+      const seen = returned.at(-1 - ownElements.length);
       if (
         seen !== undefined &&
-        (repeats.has(seen) || (seen === keys[key]!.initial && writers.at(seen) >= 0))
+        (repeatedWrites.has(seen) || (seen === keys[key]!.initial && writers.at(seen) >= 0))
       ) {
         hasAmbiguous = true;
         continue;
@@ -114,11 +121,11 @@ function laterReads(cast: ProofLabels, graph: Graph): ClassifiedReads {
       if (sources.has(other)) continue;
       sources.add(other);
       graph.add(other, reader, WRITE_READ);
-      for (const [key, element] of lastWrites(cast.accesses(other)))
+      for (const [key, element] of lastWrites(labels.accesses(other)))
         expected.set(key, [...(expected.get(key) ?? []), { reader, key, element, other, seen }]);
     }
   }
-  return { later: found, unseen, hasAmbiguous };
+  return { laterReads: found, readsMissingOwnWrites, hasAmbiguous };
 }
 
 function lastWrites(accesses: readonly KeyAccess[]): ReadonlyMap<number, number> {

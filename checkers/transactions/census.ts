@@ -33,10 +33,10 @@ export function cycleCensus(
   const kinds = new Map<string, { proof: Proof; length: number; readonly members: Set<string> }>();
   for (const edges of shortCycles(dependencies)) {
     const steps = mergeSteps(recording, dependencies, stepsOf(recording, dependencies, edges));
-    const [miss, back] = steps as [CycleStep, CycleStep];
-    const isFractured = steps.length === 2 && back.kind === WRITE_READ;
+    const [miss, returnStep] = steps as [CycleStep, CycleStep];
+    const isFractured = steps.length === 2 && returnStep.kind === WRITE_READ;
     // Skip this cycle: two different reads of one key are already reported as a non-repeatable read.
-    if (isFractured && miss.key === back.key) continue;
+    if (isFractured && miss.key === returnStep.key) continue;
     const name = isFractured ? 'fractured read' : cycleName(steps).name;
     const { from: reader, to: other, key, element } = miss;
     if (isFractured && element < 0) continue;
@@ -56,7 +56,7 @@ export function cycleCensus(
 
 /** Yields cycles that start with an anti-dependency. Prefers a cycle without a second one, which is more severe. */
 function* shortCycles({ graph }: Dependencies): Generator<readonly number[]> {
-  const { componentByState, cyclic } = stronglyConnectedComponents(graph, {
+  const { componentByState, cyclicComponents } = stronglyConnectedComponents(graph, {
     kinds: DEPENDENCY_EDGES | READ_WRITE,
   });
   const rows = graph.edgeOffsets();
@@ -82,15 +82,15 @@ function* shortCycles({ graph }: Dependencies): Generator<readonly number[]> {
     }
     return undefined;
   };
-  for (const reader of cyclic.flat()) {
+  for (const reader of cyclicComponents.flat()) {
     for (let edge = rows[reader]!; edge < rows[reader + 1]!; edge++) {
       if (work > TOTAL_WORK) return;
       const writer = graph.to(edge);
       if (graph.kind(edge) !== READ_WRITE || componentByState[writer] !== componentByState[reader]) continue;
-      const back =
+      const returnPath =
         pathBetween(writer, reader, DEPENDENCY_EDGES) ??
         pathBetween(writer, reader, DEPENDENCY_EDGES | READ_WRITE);
-      if (back !== undefined) yield [edge, ...back];
+      if (returnPath !== undefined) yield [edge, ...returnPath];
     }
   }
 }

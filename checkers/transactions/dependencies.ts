@@ -33,15 +33,15 @@ export function dependenciesOf(recording: Recording): Dependencies {
   const places = new Int32Array(recording.values.length).fill(-1);
   for (const { elements } of lines) elements.forEach((element, place) => (places[element] = place));
   const graph = new Graph(recording.length, estimateEdgeCount(recording));
-  const { externalReads: outside } = new ReadAnalyzer(recording, lines, places, live, graph, misreads);
+  const { externalReads } = new ReadAnalyzer(recording, lines, places, live, graph, misreads);
   addWriteOrderEdges(recording, lines, graph);
-  addAntiDependencies(recording, lines, outside, graph, misreads);
+  addAntiDependencies(recording, lines, externalReads, graph, misreads);
   addRealTimeEdges(recording, live, graph);
   return {
     graph,
     misreads,
     versionOrders: lines,
-    externalReads: outside,
+    externalReads,
     appendPositions: places,
     tookEffect: live,
   };
@@ -49,17 +49,17 @@ export function dependenciesOf(recording: Recording): Dependencies {
 
 /** Marks committed transactions, and those of unknown outcome with an append that a committed read returned. */
 function effectiveTransactions(recording: Recording): Uint8Array {
-  const { writers, keys, irregularLists: odd, outcomes } = recording;
+  const { writers, keys, irregularLists, outcomes } = recording;
   const live = new Uint8Array(recording.length);
   for (let one = 0; one < live.length; one++) if (outcomes.at(one) === OK) live[one] = 1;
-  const see = (elements: readonly number[]): void => {
+  const markObserved = (elements: readonly number[]): void => {
     for (const element of elements) {
       const writer = writers.at(element);
       if (writer >= 0 && outcomes.at(writer) === UNKNOWN) live[writer] = 1;
     }
   };
-  for (const { longestElements } of keys) see(longestElements);
-  for (const elements of odd) see(elements);
+  for (const { longestElements } of keys) markObserved(longestElements);
+  for (const elements of irregularLists) markObserved(elements);
   return live;
 }
 
@@ -71,16 +71,19 @@ function versionOrdersOf(recording: Recording, live: Uint8Array, misreads: ReadA
     elements: longestElements.some(hasFailed)
       ? longestElements.filter((element) => !hasFailed(element))
       : longestElements,
-    unread: [] as number[],
+    unreadWriters: [] as number[],
   }));
   // Once the elements of failed transactions are removed, another read may extend the key's longest read. That read
   // then defines the order.
   for (const elements of recording.irregularLists) {
     const key = elementKeys.at(elements[0]!);
-    const kept = elements.filter((element) => !hasFailed(element));
+    const effectiveElements = elements.filter((element) => !hasFailed(element));
     const line = lines[key]!;
-    if (kept.length > line.elements.length && line.elements.every((element, at) => element === kept[at])) {
-      lines[key] = { ...line, elements: kept };
+    if (
+      effectiveElements.length > line.elements.length &&
+      line.elements.every((element, at) => element === effectiveElements[at])
+    ) {
+      lines[key] = { ...line, elements: effectiveElements };
     }
   }
   const shown = new Uint8Array(recording.values.length);
@@ -95,9 +98,9 @@ function versionOrdersOf(recording: Recording, live: Uint8Array, misreads: ReadA
   }
   for (let element = 0; element < shown.length; element++) {
     const writer = writers.at(element);
-    const { unread } = lines[elementKeys.at(element)]!;
-    if (shown[element] === 0 && writer >= 0 && live[writer] === 1 && unread.at(-1) !== writer)
-      unread.push(writer);
+    const { unreadWriters } = lines[elementKeys.at(element)]!;
+    if (shown[element] === 0 && writer >= 0 && live[writer] === 1 && unreadWriters.at(-1) !== writer)
+      unreadWriters.push(writer);
   }
   return lines;
 }
@@ -136,11 +139,11 @@ class ReadAnalyzer {
 
   /** Checks that a transaction's appends to a key keep their order, and marks all but the last as intermediate. */
   #checkOwnAppendOrder(places: Int32Array, live: Uint8Array): void {
-    const { firstSteps: firsts, stepKeys, stepValues, length } = this.#recording;
+    const { firstSteps, stepKeys, stepValues, length } = this.#recording;
     for (let one = 0; one < length; one++) {
       if (live[one] !== 1 || !this.#mayRevisitKey(one)) continue;
       const last = new Map<number, number>();
-      for (let step = firsts.at(one); stepKeys.at(step) >= 0; step++) {
+      for (let step = firstSteps.at(one); stepKeys.at(step) >= 0; step++) {
         const key = stepKeys.at(step);
         const element = stepValues.at(step);
         if (element < 0) continue;
@@ -158,8 +161,8 @@ class ReadAnalyzer {
 
   /** Whether a transaction may access a key twice. Always true for more than `MAX_PAIRWISE_STEPS` steps after the first. */
   #mayRevisitKey(one: number): boolean {
-    const { firstSteps: firsts, stepKeys } = this.#recording;
-    const first = firsts.at(one);
+    const { firstSteps, stepKeys } = this.#recording;
+    const first = firstSteps.at(one);
     for (let step = first + 1; stepKeys.at(step) >= 0; step++) {
       if (step - first > MAX_PAIRWISE_STEPS) return true;
       for (let before = first; before < step; before++) {
@@ -171,8 +174,8 @@ class ReadAnalyzer {
 
   /** The common case: one step per key, and every list read is a prefix of the key's append order. */
   #isCommonCase(one: number): boolean {
-    const { firstSteps: firsts, stepKeys, stepValues, reads, keys } = this.#recording;
-    for (let step = firsts.at(one); stepKeys.at(step) >= 0; step++) {
+    const { firstSteps, stepKeys, stepValues, reads, keys } = this.#recording;
+    for (let step = firstSteps.at(one); stepKeys.at(step) >= 0; step++) {
       const key = stepKeys.at(step);
       const value = stepValues.at(step);
       if (
@@ -185,9 +188,9 @@ class ReadAnalyzer {
   }
 
   #analyzeTransaction(one: number): void {
-    const { firstSteps: firsts, stepKeys, stepValues, reads } = this.#recording;
+    const { firstSteps, stepKeys, stepValues, reads } = this.#recording;
     if (this.#isCommonCase(one)) {
-      for (let step = firsts.at(one); stepKeys.at(step) >= 0; step++) {
+      for (let step = firstSteps.at(one); stepKeys.at(step) >= 0; step++) {
         if (stepValues.at(step) >= 0) continue;
         const key = stepKeys.at(step);
         const length = reads.at(-1 - stepValues.at(step));
@@ -196,60 +199,60 @@ class ReadAnalyzer {
       }
       return;
     }
-    const own = new Map<number, number[]>();
+    const ownWrites = new Map<number, number[]>();
     const seen = new Map<number, readonly number[]>();
-    for (let step = firsts.at(one); stepKeys.at(step) >= 0; step++) {
+    for (let step = firstSteps.at(one); stepKeys.at(step) >= 0; step++) {
       const key = stepKeys.at(step);
       const value = stepValues.at(step);
       if (value >= 0) {
-        own.set(key, [...(own.get(key) ?? []), value]);
+        ownWrites.set(key, [...(ownWrites.get(key) ?? []), value]);
         const before = seen.get(key);
         if (before !== undefined) seen.set(key, [...before, value]);
         continue;
       }
       const list = this.#elementsRead(key, -1 - value);
-      const tail = own.get(key) ?? [];
+      const tail = ownWrites.get(key) ?? [];
       const length = list.length - tail.length;
-      const about = { reader: one, key, element: list.at(-1) ?? -1, other: -1 };
+      const commonFields = { reader: one, key, element: list.at(-1) ?? -1, other: -1 };
       if (!tail.every((element, at) => list[length + at] === element)) {
-        this.#misreads.push({ ...about, name: 'internal', element: tail.at(-1)! });
+        this.#misreads.push({ ...commonFields, name: 'internal', element: tail.at(-1)! });
         this.#compatibleLength(one, key, list);
         continue;
       }
       const before = seen.get(key);
       if (before !== undefined && !areListsEqual(before, list))
-        this.#misreads.push({ ...about, name: 'internal' });
+        this.#misreads.push({ ...commonFields, name: 'internal' });
       seen.set(key, list);
-      const kept = this.#compatibleLength(one, key, list);
-      if (kept === undefined) continue;
-      const base = kept - tail.length;
+      const compatibleLength = this.#compatibleLength(one, key, list);
+      if (compatibleLength === undefined) continue;
+      const base = compatibleLength - tail.length;
       this.#addReadDependency(one, key, base);
       if (before === undefined) this.externalReads.push({ reader: one, key, length: base });
     }
   }
 
   #elementsRead(key: number, read: number): readonly number[] {
-    const { reads, irregularLists: odd, keys } = this.#recording;
+    const { reads, irregularLists, keys } = this.#recording;
     const length = reads.at(read);
-    return length < 0 ? odd[-1 - length]! : keys[key]!.longestElements.slice(0, length);
+    return length < 0 ? irregularLists[-1 - length]! : keys[key]!.longestElements.slice(0, length);
   }
 
   /** Counts the list's non-failed elements. Returns undefined if they are not a prefix of the append order. */
   #compatibleLength(reader: number, key: number, list: readonly number[]): number | undefined {
     const { writers, outcomes } = this.#recording;
     const { elements } = this.#versionOrders[key]!;
-    let kept = 0;
+    let keptCount = 0;
     for (const element of list) {
       const other = writers.at(element);
       if (other >= 0 && outcomes.at(other) === FAILED) {
         this.#misreads.push({ name: 'aborted read', reader, key, element, other });
-      } else if (elements[kept++] !== element) {
+      } else if (elements[keptCount++] !== element) {
         const name = other < 0 ? 'garbage read' : 'incompatible order';
         this.#misreads.push({ name, reader, key, element, other });
         return undefined;
       }
     }
-    return kept;
+    return keptCount;
   }
 
   /** Adds the dependency on the writer of the last of the first `length` elements, or records a misread. */

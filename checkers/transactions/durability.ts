@@ -34,7 +34,7 @@ export type DurabilityDetails = {
 };
 
 interface FinalReads {
-  readonly present: Set<number | string>;
+  readonly presentElements: Set<number | string>;
   last: number;
   count: number;
 }
@@ -45,9 +45,9 @@ export function listSteps(value: Json | undefined): {
   reads: readonly RawStep[];
 } {
   const steps = isList(value) ? value.filter((step): step is RawStep => isList(step) && step.length > 1) : [];
-  const named = (...names: string[]): readonly RawStep[] =>
+  const stepsNamed = (...names: string[]): readonly RawStep[] =>
     steps.filter(([f]) => names.includes(keyOf([null, f!])));
-  return { appends: named('append'), reads: named('r', 'read', 'get') };
+  return { appends: stepsNamed('append'), reads: stepsNamed('r', 'read', 'get') };
 }
 
 export class Durability implements Checker {
@@ -68,14 +68,14 @@ export class Durability implements Checker {
     }
     const paired = this.#pairing.push(op);
     if (paired?.kind !== 'completed' || op.type !== 'ok') return;
-    const began = paired.invocation.index;
+    const invocationIndex = paired.invocation.index;
     const { appends, reads } = listSteps(op.value);
     if (!this.#hasFinalReadsMark) {
       for (const step of appends)
-        this.#appends.push({ key: keyOf(step), element: step[2] ?? null, op: began });
+        this.#appends.push({ key: keyOf(step), element: step[2] ?? null, op: invocationIndex });
       if (appends.length > 0) this.#resetFinalReads(op.index, false);
     }
-    if (began > this.#finalReadsAfter) for (const step of reads) this.#read(step, began);
+    if (invocationIndex > this.#finalReadsAfter) for (const step of reads) this.#read(step, invocationIndex);
   }
 
   finish(): CheckResult {
@@ -84,7 +84,7 @@ export class Durability implements Checker {
     for (const append of this.#appends) {
       const reads = this.#finalReadsByKey.get(append.key);
       if (reads === undefined) unread++;
-      else if (!reads.present.has(identityKey(append.element)))
+      else if (!reads.presentElements.has(identityKey(append.element)))
         lost.push({ ...append, read: reads.last, reads: reads.count });
     }
     const acknowledged = this.#appends.length;
@@ -125,12 +125,16 @@ export class Durability implements Checker {
     this.#finalReadsByKey.clear();
   }
 
-  #read(step: RawStep, began: number): void {
-    const reads = this.#finalReadsByKey.get(keyOf(step)) ?? { present: new Set(), last: began, count: 0 };
+  #read(step: RawStep, invocationIndex: number): void {
+    const reads = this.#finalReadsByKey.get(keyOf(step)) ?? {
+      presentElements: new Set(),
+      last: invocationIndex,
+      count: 0,
+    };
     this.#finalReadsByKey.set(keyOf(step), reads);
-    reads.last = Math.max(reads.last, began);
+    reads.last = Math.max(reads.last, invocationIndex);
     reads.count++;
     const list = step[2];
-    for (const element of isList(list) ? list : []) reads.present.add(identityKey(element));
+    for (const element of isList(list) ? list : []) reads.presentElements.add(identityKey(element));
   }
 }

@@ -14,7 +14,7 @@ export interface VersionOrder {
   /** The key's append order as committed reads show it, without failed appends. */
   readonly elements: readonly number[];
   /** The transactions that took effect and appended an element to this key that no read returned. */
-  readonly unread: readonly number[];
+  readonly unreadWriters: readonly number[];
 }
 
 /** Estimates an upper bound on the edge count: two per step, plus three real-time edges per transaction. */
@@ -28,13 +28,13 @@ export function addWriteOrderEdges(
   lines: readonly VersionOrder[],
   graph: Graph,
 ): void {
-  for (const { elements, unread } of lines) {
+  for (const { elements, unreadWriters } of lines) {
     for (let place = 1; place < elements.length; place++) {
       const [before, after] = [writers.at(elements[place - 1]!), writers.at(elements[place]!)];
       if (before >= 0 && after >= 0) graph.add(before, after, WRITE_WRITE, elements[place]);
     }
     const last = elements.length === 0 ? -1 : writers.at(elements.at(-1)!);
-    if (last >= 0) for (const other of unread) graph.add(last, other, WRITE_WRITE, elements.at(-1));
+    if (last >= 0) for (const other of unreadWriters) graph.add(last, other, WRITE_WRITE, elements.at(-1));
   }
 }
 
@@ -55,15 +55,15 @@ export function addAntiDependencies(
   /** By key: the last transaction that read the whole list and appended to it. */
   const updaters = new Map<number, number>();
   for (const { reader, key, length } of outside) {
-    const { elements, unread } = lines[key]!;
+    const { elements, unreadWriters } = lines[key]!;
     if (length < elements.length) {
       const next = elements[length]!;
       if (writers.at(next) >= 0) graph.add(reader, writers.at(next), READ_WRITE, next);
       continue;
     }
-    if (unread.length === 0) continue;
+    if (unreadWriters.length === 0) continue;
     let join = gates.get(key);
-    if (join === undefined) gates.set(key, (join = createAuxiliaryNodes(unread, graph)));
+    if (join === undefined) gates.set(key, (join = createAuxiliaryNodes(unreadWriters, graph)));
     if (!join(reader)) continue;
     const other = updaters.get(key);
     updaters.set(key, reader);
@@ -108,7 +108,7 @@ const IDENTITY_ENDPOINTS: EdgeEndpoints = { from: (one) => one, to: (one) => one
  * completion.
  */
 export function addRealTimeEdges(
-  { begins, ends, finished, length }: Recording,
+  { begins, ends, committedTransactions, length }: Recording,
   live: Uint8Array,
   graph: Graph,
   { from, to }: EdgeEndpoints = IDENTITY_ENDPOINTS,
@@ -119,11 +119,11 @@ export function addRealTimeEdges(
   for (let one = 0; one < length; one++) {
     if (live[one] !== 1) continue;
     const begin = begins.at(one);
-    if (next < finished.length && ends.at(finished.at(next)) < begin) {
+    if (next < committedTransactions.length && ends.at(committedTransactions.at(next)) < begin) {
       const later = graph.nodes++;
       if (moment >= 0) graph.add(moment, later, TIME_EDGE);
-      for (; next < finished.length && ends.at(finished.at(next)) < begin; next++) {
-        graph.add(from(finished.at(next)), later, TIME_EDGE);
+      for (; next < committedTransactions.length && ends.at(committedTransactions.at(next)) < begin; next++) {
+        graph.add(from(committedTransactions.at(next)), later, TIME_EDGE);
       }
       moment = later;
     }

@@ -17,15 +17,20 @@ export type Anomaly = { readonly [member in keyof AnomalyText]: AnomalyText[memb
 };
 
 export function anomalyOf(evidence: ProofEvidence, proof: Proof): Anomaly {
-  const cast = new ProofLabels(evidence);
-  const account = describeProof(cast, proof);
-  const transactions = cast.table();
+  const labels = new ProofLabels(evidence);
+  const account = describeProof(labels, proof);
+  const transactions = labels.table();
   const isLoss = account.title === LOST_APPEND;
   // Omit the count of similar anomalies for a lost append: it counts reads or cycles, but would be mistaken for a count
   // of lost appends.
-  const more = 'more' in proof && !isLoss ? proof.more : 0;
+  const similarCount = 'more' in proof && !isLoss ? proof.more : 0;
   const faults = faultSentencesFor(evidence, transactions, isLoss);
-  return { ...account, sentences: [...account.sentences, ...faults], transactions, ...(more && { more }) };
+  return {
+    ...account,
+    sentences: [...account.sentences, ...faults],
+    transactions,
+    ...(similarCount && { more: similarCount }),
+  };
 }
 
 /** Returns the name to show to people. */
@@ -49,18 +54,18 @@ export function explanationOf(anomaly: Anomaly): { pattern: string; sentences: r
   return { pattern: titleOf(anomaly), sentences: [...anomaly.sentences, ...legend] };
 }
 
-function describeProof(cast: ProofLabels, proof: Proof): AnomalyText {
-  if (cast.evidence.predicates !== undefined) return describePredicateProof(cast, proof);
+function describeProof(labels: ProofLabels, proof: Proof): AnomalyText {
+  if (labels.evidence.predicates !== undefined) return describePredicateProof(labels, proof);
   switch (proof.kind) {
     case 'misread':
-      return describeMisread(cast, proof.misread);
+      return describeMisread(labels, proof.misread);
     case 'cycle':
     case 'lack':
-      return describeCycle(cast, proof);
+      return describeCycle(labels, proof);
     case 'forced':
     case 'cases':
     case 'exhausted':
-      return explainRegisterProof(cast.recording, proof, (transaction) => cast.label(transaction));
+      return explainRegisterProof(labels.recording, proof, (transaction) => labels.label(transaction));
   }
 }
 
@@ -73,7 +78,7 @@ function faultSentencesFor(
   const last = rows.reduce((a, b) => ((b.end ?? b.begin) > (a.end ?? a.begin) ? b : a));
   return faultSentences(faults, {
     from: Math.min(...rows.map(({ begin }) => begin)),
-    completed: last.end ?? last.begin,
+    completionIndex: last.end ?? last.begin,
     nodes: rows.flatMap(({ node }) => node ?? []),
     isLoss,
   });

@@ -143,25 +143,25 @@ export function followEdge(
   return 2 * graph.to(place) + (kind === AUXILIARY_EDGE ? 1 : 0);
 }
 
-export interface StronglyConnected {
+export interface StronglyConnectedComponents {
   /** By state: its component. Components are numbered in reverse topological order. */
   readonly componentByState: Int32Array;
   /** The states of each component with more than one state, smallest component first. */
-  readonly cyclic: readonly (readonly number[])[];
+  readonly cyclicComponents: readonly (readonly number[])[];
 }
 
 /** Tarjan's strongly connected components algorithm, with an explicit stack. */
-export function stronglyConnectedComponents(graph: Graph, rule: PathRule): StronglyConnected {
+export function stronglyConnectedComponents(graph: Graph, rule: PathRule): StronglyConnectedComponents {
   const first = graph.edgeOffsets();
   const scale = rule.separatesAntiDependencies === true ? 2 : 1;
   const states = graph.nodes * scale;
-  const of = new Int32Array(states).fill(-1);
+  const componentByState = new Int32Array(states).fill(-1);
   const index = new Int32Array(states);
   const low = new Int32Array(states);
   const next = new Int32Array(states);
   const path = new Int32Array(states);
   const open = new Int32Array(states);
-  const cyclic: number[][] = [];
+  const cyclicComponents: number[][] = [];
   let count = 0;
   let found = 0;
   let opened = 0;
@@ -183,7 +183,8 @@ export function stronglyConnectedComponents(graph: Graph, rule: PathRule): Stron
           next[target] = first[scale === 2 ? target >> 1 : target]!;
           open[opened++] = target;
           path[++depth] = target;
-        } else if (of[target] === -1 && index[target]! < low[state]!) low[state] = index[target]!;
+        } else if (componentByState[target] === -1 && index[target]! < low[state]!)
+          low[state] = index[target]!;
         continue;
       }
       depth--;
@@ -192,14 +193,14 @@ export function stronglyConnectedComponents(graph: Graph, rule: PathRule): Stron
       let from = opened;
       while (open[from - 1] !== state) from--;
       from--;
-      for (let at = from; at < opened; at++) of[open[at]!] = found;
-      if (opened - from > 1) cyclic.push(Array.from(open.subarray(from, opened)));
+      for (let at = from; at < opened; at++) componentByState[open[at]!] = found;
+      if (opened - from > 1) cyclicComponents.push(Array.from(open.subarray(from, opened)));
       opened = from;
       found++;
     }
   }
-  cyclic.sort((a, b) => a.length - b.length);
-  return { componentByState: of, cyclic };
+  cyclicComponents.sort((a, b) => a.length - b.length);
+  return { componentByState, cyclicComponents };
 }
 
 /** The approximate number of start nodes tried when searching for a short cycle. */
@@ -212,13 +213,13 @@ const CYCLE_START_NODES = 64;
 export function shortCycle(
   graph: Graph,
   rule: PathRule,
-  { componentByState, cyclic }: StronglyConnected,
+  { componentByState, cyclicComponents }: StronglyConnectedComponents,
   transactions: number,
   keyOf: (place: number) => number = () => -1,
 ): readonly number[] {
   const scale = rule.separatesAntiDependencies === true ? 2 : 1;
   const first = graph.edgeOffsets();
-  const states = cyclic[0]!;
+  const states = cyclicComponents[0]!;
   const component = componentByState[states[0]!]!;
   const starts = states.filter((state) => Math.floor(state / scale) < transactions);
   const step = Math.max(1, Math.floor(starts.length / CYCLE_START_NODES));

@@ -27,10 +27,10 @@ export function initialValueHint(recording: Recording): string | undefined {
 
 /** By key: the one value that was read but never written. Undefined if a key has several. */
 function unwrittenValues(recording: Recording): ReadonlyMap<number, Json> | undefined {
-  const { stepKeys, stepValues, reads, writers, values, finished, firstSteps: firsts } = recording;
+  const { stepKeys, stepValues, reads, writers, values, committedTransactions, firstSteps } = recording;
   const elements = new Map<number, number>();
-  for (const one of finished.toArray()) {
-    for (let step = firsts.at(one); stepKeys.at(step) >= 0; step++) {
+  for (const one of committedTransactions.toArray()) {
+    for (let step = firstSteps.at(one); stepKeys.at(step) >= 0; step++) {
       if (stepValues.at(step) >= 0) continue;
       const element = reads.at(-1 - stepValues.at(step)) - 1;
       if (element >= 0 && writers.at(element) >= 0) continue;
@@ -43,10 +43,10 @@ function unwrittenValues(recording: Recording): ReadonlyMap<number, Json> | unde
 
 /** By key: the list prefix that no transaction appended. Undefined if the reads do not agree on such a prefix. */
 function unwrittenPrefixes(recording: Recording): ReadonlyMap<number, Json> | undefined {
-  const { stepKeys, stepValues, reads, writers, values, finished, firstSteps: firsts, keys } = recording;
+  const { stepKeys, stepValues, reads, writers, values, committedTransactions, firstSteps, keys } = recording;
   const prefixes = new Map<number, Json>();
-  for (const one of finished.toArray()) {
-    for (let step = firsts.at(one); stepKeys.at(step) >= 0; step++) {
+  for (const one of committedTransactions.toArray()) {
+    for (let step = firstSteps.at(one); stepKeys.at(step) >= 0; step++) {
       if (stepValues.at(step) >= 0) continue;
       const key = stepKeys.at(step);
       if (!prefixes.has(key)) {

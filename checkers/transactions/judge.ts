@@ -16,7 +16,7 @@ import { addSessions } from './edges.ts';
 import type { ReadAnomaly } from './read-anomaly.ts';
 import {
   stronglyConnectedComponents,
-  type StronglyConnected,
+  type StronglyConnectedComponents,
   AUXILIARY_EDGE,
   READ_WRITE,
   type PathRule,
@@ -51,7 +51,7 @@ export type Proof = { readonly mayBreakWeaker?: boolean } &
         readonly edges: readonly number[];
         readonly more?: number;
       }
-    | { readonly kind: 'lack'; readonly dependencies: Dependencies; readonly lack: MissedAppend }
+    | { readonly kind: 'lack'; readonly dependencies: Dependencies; readonly missedAppend: MissedAppend }
     /** A cycle on registers, for which the order of writes is deduced. */
     | { readonly kind: 'forced'; readonly constraints: Constraints; readonly edges: readonly number[] }
     /** A case split: both orders of two versions lead to a contradiction. */
@@ -77,9 +77,9 @@ export type Proof = { readonly mayBreakWeaker?: boolean } &
 
 export interface JudgedTransactions {
   /** The violated levels, each with its proof. */
-  readonly broken: ReadonlyMap<Level, Proof>;
-  readonly undecided: ReadonlySet<Level>;
-  /** All anomalies that need no cycle, including those that a proof in `broken` makes redundant. */
+  readonly violatedLevels: ReadonlyMap<Level, Proof>;
+  readonly undecidedLevels: ReadonlySet<Level>;
+  /** All anomalies that need no cycle, including those that a proof in `violatedLevels` makes redundant. */
   readonly misreads?: readonly ReadAnomaly[];
   /**
    * The dependency graph of a list-append history. Absent for register histories, and if replaying the history showed
@@ -87,7 +87,7 @@ export interface JudgedTransactions {
    */
   readonly dependencies?: Dependencies;
   /** The resource that ran out, if that is why the requested level is undecided. */
-  readonly exhausted?: LimitedResource | undefined;
+  readonly exhaustedResource?: LimitedResource | undefined;
 }
 
 const DEPENDENCY_EDGES = WRITE_WRITE | WRITE_READ;
@@ -133,14 +133,14 @@ const MISSED_APPEND_RULES: readonly (readonly [Level, stronger: Level, kinds: nu
 export function judgeLists(recording: Recording): JudgedTransactions {
   // The common case: a strictly serializable history satisfies every level.
   const level = levelByReplay(recording);
-  if (level === 'strict-serializable') return { broken: new Map(), undecided: new Set() };
+  if (level === 'strict-serializable') return { violatedLevels: new Map(), undecidedLevels: new Set() };
   return judge(recording, dependenciesOf(recording), level ?? 'strong-snapshot-isolation');
 }
 
 /**
- * `likely` is the level that the history probably satisfies. It is checked first, because it implies the weaker levels.
+ * `likelyLevel` is the level that the history probably satisfies. It is checked first, because it implies the weaker levels.
  */
-function judge(recording: Recording, dependencies: Dependencies, likely: Level): JudgedTransactions {
+function judge(recording: Recording, dependencies: Dependencies, likelyLevel: Level): JudgedTransactions {
   const { misreads, versionOrders } = dependencies;
   let sessions: Dependencies | undefined;
   /**
@@ -149,25 +149,31 @@ function judge(recording: Recording, dependencies: Dependencies, likely: Level):
    */
   const forKinds = (kinds: number): Dependencies =>
     (kinds & SESSION_EDGE) === 0 ? dependencies : (sessions ??= withSessions(recording, dependencies));
-  const broken = new Map<Level, Proof>();
-  const undecided = new Set<Level>();
+  const violatedLevels = new Map<Level, Proof>();
+  const undecidedLevels = new Set<Level>();
   const breaks = (level: Level, proof: Proof): void => {
-    for (const other of LEVELS) if (implies(other, level) && !broken.has(other)) broken.set(other, proof);
+    for (const other of LEVELS)
+      if (implies(other, level) && !violatedLevels.has(other)) violatedLevels.set(other, proof);
   };
-  const circleIn = (of: Dependencies, rule: PathRule, found: StronglyConnected, more?: number): Proof => {
+  const circleIn = (
+    of: Dependencies,
+    rule: PathRule,
+    found: StronglyConnectedComponents,
+    similarCount?: number,
+  ): Proof => {
     const keyOf = (place: number): number =>
       of.graph.element(place) < 0 ? -1 : recording.elementKeys.at(of.graph.element(place));
     const edges = shortCycle(of.graph, rule, found, recording.length, keyOf);
-    return { kind: 'cycle', dependencies: of, edges, more };
+    return { kind: 'cycle', dependencies: of, edges, more: similarCount };
   };
-  const holds = (level: Level): boolean => !broken.has(level) && !undecided.has(level);
+  const holds = (level: Level): boolean => !violatedLevels.has(level) && !undecidedLevels.has(level);
 
-  const isOpen = versionOrders.some(({ unread }) => unread.length > 1);
-  const rule = CYCLE_RULES[likely]!;
+  const isOpen = versionOrders.some(({ unreadWriters }) => unreadWriters.length > 1);
+  const rule = CYCLE_RULES[likelyLevel]!;
   const isLikely = misreads.length === 0 && !(isOpen && rule.separatesAntiDependencies === true);
-  const held =
-    isLikely && stronglyConnectedComponents(forKinds(rule.kinds).graph, rule).cyclic.length === 0
-      ? likely
+  const isAcyclic =
+    isLikely && stronglyConnectedComponents(forKinds(rule.kinds).graph, rule).cyclicComponents.length === 0
+      ? likelyLevel
       : undefined;
   // Weakest level first, so that each level gets the proof of the most severe anomaly.
   for (const level of LEVELS) {
@@ -175,43 +181,53 @@ function judge(recording: Recording, dependencies: Dependencies, likely: Level):
     if (misread !== undefined)
       breaks(level, { kind: 'misread', misread, more: countSimilarMisreads(misread, misreads) });
     const rule = CYCLE_RULES[level];
-    if (rule === undefined || broken.has(level) || (held !== undefined && implies(held, level))) continue;
-    const of = forKinds(rule.kinds);
-    const found = stronglyConnectedComponents(of.graph, rule);
-    if (found.cyclic.length > 0) {
-      breaks(level, circleIn(of, rule, found, found.cyclic.length - 1));
+    if (
+      rule === undefined ||
+      violatedLevels.has(level) ||
+      (isAcyclic !== undefined && implies(isAcyclic, level))
+    )
+      continue;
+    const levelDependencies = forKinds(rule.kinds);
+    const found = stronglyConnectedComponents(levelDependencies.graph, rule);
+    if (found.cyclicComponents.length > 0) {
+      breaks(level, circleIn(levelDependencies, rule, found, found.cyclicComponents.length - 1));
     } else if (
       rule.separatesAntiDependencies === true &&
       isOpen &&
-      !hasSchedule(of.graph, rule, ranksOf(recording), versionOrders)
+      !hasSchedule(levelDependencies.graph, rule, ranksOf(recording), versionOrders)
     ) {
-      undecided.add(level);
+      undecidedLevels.add(level);
     }
   }
   for (const [level, stronger, kinds] of MISSED_APPEND_RULES) {
-    if (broken.has(level) || holds(stronger)) continue;
+    if (violatedLevels.has(level) || holds(stronger)) continue;
     const rule = { kinds: kinds | WRITE_WRITE };
-    const of = forKinds(kinds);
-    const ordered = stronglyConnectedComponents(of.graph, rule);
-    if (ordered.cyclic.length > 0) {
-      breaks(level, circleIn(of, rule, ordered));
+    const levelDependencies = forKinds(kinds);
+    const ordered = stronglyConnectedComponents(levelDependencies.graph, rule);
+    if (ordered.cyclicComponents.length > 0) {
+      breaks(level, circleIn(levelDependencies, rule, ordered));
       continue;
     }
-    const lack = findMissedAppend(recording, of, kinds);
-    if (lack !== undefined) breaks(level, { kind: 'lack', dependencies: of, lack });
-    else if (isOpen && (kinds & WRITE_WRITE) !== 0 && !hasNoMissedAppend(recording, of, kinds)) {
-      undecided.add(level);
+    const missedAppend = findMissedAppend(recording, levelDependencies, kinds);
+    if (missedAppend !== undefined)
+      breaks(level, { kind: 'lack', dependencies: levelDependencies, missedAppend });
+    else if (
+      isOpen &&
+      (kinds & WRITE_WRITE) !== 0 &&
+      !hasNoMissedAppend(recording, levelDependencies, kinds)
+    ) {
+      undecidedLevels.add(level);
     }
   }
-  if (!broken.has('read-atomic') && !holds('causal')) {
+  if (!violatedLevels.has('read-atomic') && !holds('causal')) {
     const misread = fracturedRead(recording, dependencies);
     if (misread !== undefined) breaks('read-atomic', { kind: 'misread', misread });
   }
   for (const level of LEVELS) {
-    if (broken.has(level) || LEVELS.some((other) => holds(other) && implies(other, level)))
-      undecided.delete(level);
+    if (violatedLevels.has(level) || LEVELS.some((other) => holds(other) && implies(other, level)))
+      undecidedLevels.delete(level);
   }
-  return { broken, undecided, misreads, dependencies };
+  return { violatedLevels, undecidedLevels, misreads, dependencies };
 }
 
 function withSessions(recording: Recording, dependencies: Dependencies): Dependencies {
@@ -241,12 +257,12 @@ function ranksOf({ ends, length }: Recording): Int32Array {
 function hasNoMissedAppend(recording: Recording, dependencies: Dependencies, kinds: number): boolean {
   const graph = dependencies.graph.copy();
   const { componentByState } = stronglyConnectedComponents(graph, { kinds });
-  for (const { unread } of dependencies.versionOrders) {
+  for (const { unreadWriters } of dependencies.versionOrders) {
     // Components are numbered in reverse topological order.
-    const order = [...unread].sort((a, b) => componentByState[b]! - componentByState[a]!);
+    const order = [...unreadWriters].sort((a, b) => componentByState[b]! - componentByState[a]!);
     for (let at = 1; at < order.length; at++) graph.add(order[at - 1]!, order[at]!, WRITE_WRITE);
   }
-  if (stronglyConnectedComponents(graph, { kinds }).cyclic.length > 0) return false;
+  if (stronglyConnectedComponents(graph, { kinds }).cyclicComponents.length > 0) return false;
   return findMissedAppend(recording, { ...dependencies, graph }, kinds) === undefined;
 }
 
@@ -255,7 +271,7 @@ function fracturedRead(
   recording: Recording,
   { versionOrders, externalReads, appendPositions }: Dependencies,
 ): ReadAnomaly | undefined {
-  const { writers, firstSteps: firsts, stepKeys, stepValues } = recording;
+  const { writers, firstSteps, stepKeys, stepValues } = recording;
   for (let from = 0, to = 0; from < externalReads.length; from = to) {
     const { reader } = externalReads[from]!;
     const lengths = new Map<number, number>();
@@ -266,7 +282,7 @@ function fracturedRead(
       if (length <= 0) continue;
       const other = writers.at(versionOrders[key]!.elements[length - 1]!);
       if (other < 0 || other === reader) continue;
-      for (let step = firsts.at(other); stepKeys.at(step) >= 0; step++) {
+      for (let step = firstSteps.at(other); stepKeys.at(step) >= 0; step++) {
         const element = stepValues.at(step);
         const seen = lengths.get(stepKeys.at(step));
         if (element < 0 || seen === undefined) continue;

@@ -34,9 +34,9 @@ const IMPLIED_LEVELS: { readonly [level in Level]: readonly Level[] } = {
   'strict-serializable': ['session-serializable', 'strong-snapshot-isolation'],
 };
 
-/** Whether every history that satisfies `strong` also satisfies `weak`. */
-export function implies(strong: Level, weak: Level): boolean {
-  return strong === weak || IMPLIED_LEVELS[strong].some((level) => implies(level, weak));
+/** Whether every history that satisfies `strong` also satisfies `weakLevel`. */
+export function implies(strong: Level, weakLevel: Level): boolean {
+  return strong === weakLevel || IMPLIED_LEVELS[strong].some((level) => implies(level, weakLevel));
 }
 
 /** Returns the levels that no other level in the list implies. */

@@ -30,7 +30,7 @@ export interface TransactionOptions {
 }
 
 export interface LevelCheckResult {
-  readonly judged: JudgedTransactions;
+  readonly judgement: JudgedTransactions;
   /** The recording that the proofs refer to. */
   readonly recording: Recording;
   /** The exact dependencies between the transactions, if reads determine them. */
@@ -51,9 +51,9 @@ const ASSIGNMENT_WORK = 2000 * WORK_PER_MS;
 /** Throws `OutOfBudget` if a limit is reached before any level is decided. */
 export function checkLevels(
   recording: Recording,
-  requested: Level,
+  requestedLevel: Level,
   { initial = null, timeout = 120_000, deadline, memory = Infinity }: TransactionOptions,
-  onDecided?: (checked: LevelCheckResult) => void,
+  onDecided?: (levelCheckResult: LevelCheckResult) => void,
 ): LevelCheckResult {
   const budget = new Budget(
     deadline === undefined ? { work: timeout * WORK_PER_MS, memory } : { deadline, memory },
@@ -65,13 +65,16 @@ export function checkLevels(
   };
   if (recording.isOfRegisters) {
     recording.resolveNullReads();
-    const judged = judgeRegisters(recording, {
-      requested,
+    const judgement = judgeRegisters(recording, {
+      requestedLevel,
       budget,
       otherLevels: deadline === undefined ? 'brief' : 'unlimited',
-      onDecided: onDecided && ((early) => onDecided({ judged: early, recording, notes: hints(early) })),
+      onDecided:
+        onDecided &&
+        ((earlyJudgement) =>
+          onDecided({ judgement: earlyJudgement, recording, notes: hints(earlyJudgement) })),
     });
-    return { judged, recording, notes: hints(judged) };
+    return { judgement, recording, notes: hints(judgement) };
   }
   const notes = initial === null ? [] : ['Lists are shown without their initial elements.'];
   const [truncated] = recording.truncatedReads;
@@ -80,13 +83,18 @@ export function checkLevels(
       kind: 'misread',
       misread: { name: 'initial value lost', ...truncated, element: -1, other: -1 },
     };
-    const broken = new Map(LEVELS.map((level) => [level, proof]));
-    return { judged: { broken, undecided: new Set() }, recording, notes: [] };
+    const violatedLevels = new Map(LEVELS.map((level) => [level, proof]));
+    return { judgement: { violatedLevels, undecidedLevels: new Set() }, recording, notes: [] };
   }
   budget.checkMemory(60 * recording.stepKeys.length);
-  if (recording.repeats.size === 0) {
-    const judged = judgeLists(recording);
-    return { judged, recording, dependencies: judged.dependencies, notes: [...notes, ...hints(judged)] };
+  if (recording.repeatedWrites.size === 0) {
+    const judgement = judgeLists(recording);
+    return {
+      judgement,
+      recording,
+      dependencies: judgement.dependencies,
+      notes: [...notes, ...hints(judgement)],
+    };
   }
   const lists = judgeRepeatedElements(
     recording,
@@ -94,5 +102,5 @@ export function checkLevels(
     budget.subBudget(deadline === undefined ? ASSIGNMENT_WORK : Infinity),
   );
   if (lists.omitsElements) notes.push('Values that were appended to a list more than once are not shown.');
-  return { ...lists, notes: [...notes, ...hints(lists.judged)] };
+  return { ...lists, notes: [...notes, ...hints(lists.judgement)] };
 }

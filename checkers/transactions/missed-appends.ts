@@ -27,10 +27,10 @@ export function findMissedAppend(
 ): MissedAppend | undefined {
   const { graph, externalReads } = dependencies;
   // A missed append is a READ_WRITE edge that closes a cycle, so only cyclic components matter.
-  const { componentByState, cyclic } = stronglyConnectedComponents(graph, {
+  const { componentByState, cyclicComponents } = stronglyConnectedComponents(graph, {
     kinds: kinds | WRITE_WRITE | READ_WRITE | AUXILIARY_EDGE,
   });
-  if (cyclic.length === 0) return undefined;
+  if (cyclicComponents.length === 0) return undefined;
   const order = stronglyConnectedComponents(graph, { kinds }).componentByState;
   const readsOf = new Map<number, ExternalRead[]>();
   for (const read of externalReads) {
@@ -39,9 +39,9 @@ export function findMissedAppend(
     else reads.push(read);
   }
   const bits = new Int32Array(graph.nodes);
-  for (const component of cyclic) {
+  for (const component of cyclicComponents) {
     const nodes = component.filter((node) => node < recording.length).sort((a, b) => order[b]! - order[a]!);
-    const inside = componentByState[component[0]!]!;
+    const componentId = componentByState[component[0]!]!;
     const readers = nodes.filter((node) => readsOf.has(node));
     for (let from = 0; from < readers.length; from += BATCH_SIZE) {
       const batch = readers.slice(from, from + BATCH_SIZE);
@@ -51,7 +51,7 @@ export function findMissedAppend(
           for (const [writer] of missedWriters(recording, dependencies, read)) bits[writer]! |= 1 << bit;
         }
       }
-      propagateBits(graph, kinds, nodes, componentByState, inside, bits);
+      propagateBits(graph, kinds, nodes, componentByState, componentId, bits);
       const found = batch.find((reader, bit) => (bits[reader]! & (1 << bit)) !== 0);
       if (found !== undefined)
         return shortestPathToReader(recording, dependencies, kinds, readsOf.get(found)!);
@@ -65,18 +65,18 @@ function propagateBits(
   graph: Graph,
   kinds: number,
   nodes: readonly number[],
-  of: Int32Array,
-  inside: number,
+  componentByState: Int32Array,
+  componentId: number,
   bits: Int32Array,
 ): void {
   const first = graph.edgeOffsets();
   for (const node of nodes) {
-    const mine = bits[node]!;
-    if (mine === 0) continue;
+    const nodeBits = bits[node]!;
+    if (nodeBits === 0) continue;
     for (let place = first[node]!; place < first[node + 1]!; place++) {
       if ((graph.kind(place) & kinds) === 0) continue;
       const target = graph.to(place);
-      if (of[target] === inside) bits[target]! |= mine;
+      if (componentByState[target] === componentId) bits[target]! |= nodeBits;
     }
   }
 }
@@ -87,12 +87,12 @@ function* missedWriters(
   { versionOrders }: Dependencies,
   { reader, key, length }: ExternalRead,
 ): Generator<readonly [writer: number, element: number]> {
-  const { elements, unread } = versionOrders[key]!;
+  const { elements, unreadWriters } = versionOrders[key]!;
   for (let place = Math.max(0, length); place < elements.length; place++) {
     const writer = writers.at(elements[place]!);
     if (writer >= 0 && writer !== reader) yield [writer, elements[place]!];
   }
-  for (const writer of unread) if (writer !== reader) yield [writer, -1];
+  for (const writer of unreadWriters) if (writer !== reader) yield [writer, -1];
 }
 
 /** Returns the shortest path from the writer of a missed append to the reader. */
@@ -105,15 +105,15 @@ function shortestPathToReader(
   const { graph } = dependencies;
   const { reader } = reads[0]!;
   const first = graph.edgeOffsets();
-  const by = new Map<
+  const predecessors = new Map<
     number,
     { readonly from: number; readonly place: number; readonly origin: AppendOrigin }
   >();
   let frontier: number[] = [];
   for (const read of reads) {
     for (const [writer, element] of missedWriters(recording, dependencies, read)) {
-      if (by.has(writer)) continue;
-      by.set(writer, { from: -1, place: -1, origin: { key: read.key, element } });
+      if (predecessors.has(writer)) continue;
+      predecessors.set(writer, { from: -1, place: -1, origin: { key: read.key, element } });
       frontier.push(writer);
     }
   }
@@ -122,15 +122,16 @@ function shortestPathToReader(
     for (const node of frontier) {
       for (let place = first[node]!; place < first[node + 1]!; place++) {
         const target = graph.to(place);
-        if ((graph.kind(place) & kinds) === 0 || by.has(target)) continue;
-        const { origin } = by.get(node)!;
-        by.set(target, { from: node, place, origin });
+        if ((graph.kind(place) & kinds) === 0 || predecessors.has(target)) continue;
+        const { origin } = predecessors.get(node)!;
+        predecessors.set(target, { from: node, place, origin });
         if (target !== reader) {
           reached.push(target);
           continue;
         }
         const path: number[] = [];
-        for (let at = by.get(target)!; at.from >= 0; at = by.get(at.from)!) path.push(at.place);
+        for (let at = predecessors.get(target)!; at.from >= 0; at = predecessors.get(at.from)!)
+          path.push(at.place);
         return { reader, ...origin, path: path.reverse() };
       }
     }

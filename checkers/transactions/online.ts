@@ -9,26 +9,26 @@ import type { RequestedLevel } from './levels.ts';
 import { DEFAULT_LEVEL, Transactions, type TransactionsDetails } from './transactions.ts';
 
 /** The number of committed transactions before the first check. */
-const FIRST_CHECK_AFTER = 50;
+const COMMITS_BEFORE_FIRST_CHECK = 50;
 const CHECK_INTERVAL_GROWTH = 1.25;
 /** Milliseconds of work for one check on registers. Small, because the run waits for the result. */
-const TIMEOUT = 200;
+const TIMEOUT_MS = 200;
 
 export class OnlineTransactions {
   readonly #checker: Transactions;
-  #committed = 0;
-  #nextCheckAt = FIRST_CHECK_AFTER;
+  #committedCount = 0;
+  #nextCheckAt = COMMITS_BEFORE_FIRST_CHECK;
 
   constructor(level: RequestedLevel = DEFAULT_LEVEL) {
-    this.#checker = new Transactions(level, { timeout: TIMEOUT });
+    this.#checker = new Transactions(level, { timeout: TIMEOUT_MS });
   }
 
   /** Takes the ops of a history one by one, in order. */
   push(op: Op): FoundViolation | undefined {
     this.#checker.push(op);
-    if (typeof op.process !== 'number' || op.type !== 'ok' || ++this.#committed < this.#nextCheckAt)
+    if (typeof op.process !== 'number' || op.type !== 'ok' || ++this.#committedCount < this.#nextCheckAt)
       return undefined;
-    this.#nextCheckAt = this.#committed * CHECK_INTERVAL_GROWTH;
+    this.#nextCheckAt = this.#committedCount * CHECK_INTERVAL_GROWTH;
     const { verdict, details } = this.#checker.finish();
     if (verdict !== 'invalid') return undefined;
     // The cast is safe: the `transactions` checker documents this type for its details.

@@ -29,11 +29,11 @@ export class PredicateHistory {
   readonly #invocations = new Map<number, Op>();
   readonly #groups = new Map<string, Set<number>>();
 
-  push(paired: PairingEvent): void {
-    const { invocation } = paired;
-    this.#ops.push(paired);
-    if (paired.kind !== 'invoked') {
-      if (paired.completion.type === 'ok') this.#commit(invocation, paired.completion);
+  push(pairingEvent: PairingEvent): void {
+    const { invocation } = pairingEvent;
+    this.#ops.push(pairingEvent);
+    if (pairingEvent.kind !== 'invoked') {
+      if (pairingEvent.completion.type === 'ok') this.#commit(invocation, pairingEvent.completion);
       return;
     }
     this.#invocations.set(invocation.index, invocation);
@@ -49,7 +49,7 @@ export class PredicateHistory {
   }
 
   /** Yields the ops so far as transactions on lists. */
-  *expanded(): Generator<PairingEvent> {
+  *expandedEvents(): Generator<PairingEvent> {
     let reads = 0;
     const open = new Map<number, Json>();
     for (const paired of this.#ops) {

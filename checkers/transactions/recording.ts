@@ -40,7 +40,7 @@ export class Recording {
   readonly outcomes = new Int32List();
   readonly firstSteps = new Int32List();
   /** Committed transactions, in the order of completion. */
-  readonly finished = new Int32List();
+  readonly committedTransactions = new Int32List();
   /** By step: its key, and a code that is the written element's number, or `-1 - n` for read number n. */
   readonly stepKeys = new Int32List();
   readonly stepValues = new Int32List();
@@ -57,12 +57,12 @@ export class Recording {
   /**
    * For each value that was written more than once: maps the first write to all writes. Reads refer to the first write.
    */
-  readonly repeats = new Map<number, number[]>();
+  readonly repeatedWrites = new Map<number, number[]>();
   /** Reads of a list that does not start with its initial value. */
   readonly truncatedReads: { readonly reader: number; readonly key: number }[] = [];
   /** Maps each repeated write of a value to the first write of that value. */
   readonly #firstWriteOfRepeat = new Map<number, number>();
-  readonly #initial: Json;
+  readonly #initialValue: Json;
   /** By transaction: the first step of its invocation. */
   readonly #invocationSteps = new Int32List();
   readonly #keysByName = new Map<string, number>();
@@ -73,7 +73,7 @@ export class Recording {
 
   /** For `initial`, see `initialValueOf`. */
   constructor(initial: Json = null) {
-    this.#initial = initial;
+    this.#initialValue = initial;
   }
 
   get isOfRegisters(): boolean {
@@ -124,7 +124,7 @@ export class Recording {
   }
 
   /** Records a commit. Its steps must match those of the invocation. */
-  succeed(transaction: number, op: number, value: Json | undefined): void {
+  recordCommit(transaction: number, op: number, value: Json | undefined): void {
     const steps = stepsOf(op, value);
     const first = this.#invocationSteps.at(transaction);
     let at = first;
@@ -139,11 +139,11 @@ export class Recording {
     this.firstSteps.set(transaction, first);
     this.ends.set(transaction, op);
     this.outcomes.set(transaction, OK);
-    this.finished.push(transaction);
+    this.committedTransactions.push(transaction);
   }
 
   /**
-   * Records a failure or an unknown outcome, and drops the reads. `op` is -1 if the transaction has not completed; `succeed`
+   * Records a failure or an unknown outcome, and drops the reads. `op` is -1 if the transaction has not completed; `recordCommit`
    * may then still follow.
    */
   recordUncommitted(transaction: number, op: number, outcome: typeof FAILED | typeof UNKNOWN): void {
@@ -184,8 +184,8 @@ export class Recording {
     if (element < 0 || f === 'read') return element < 0 && f === 'read';
     if ((f === 'write') !== this.isOfRegisters) return false;
     const value = step[2] ?? null;
-    const asked = this.values[element]!;
-    return value === asked || identityKey(value) === identityKey(asked);
+    const invokedValue = this.values[element]!;
+    return value === invokedValue || identityKey(value) === identityKey(invokedValue);
   }
 
   #throwStepMismatch(transaction: number, op: number): never {
@@ -233,16 +233,22 @@ export class Recording {
   #lengthOf(key: number, list: readonly Json[]): number {
     const { longestElements, longestValues } = this.keys[key]!;
     const common = Math.min(list.length, longestValues.length);
-    let same = 0;
-    while (same < common && list[same] === longestValues[same]) same++;
+    let matchingLength = 0;
+    while (matchingLength < common && list[matchingLength] === longestValues[matchingLength])
+      matchingLength++;
     // Objects can be equal without being identical.
-    while (same < common && this.#elementNumber(key, list[same]!) === longestElements[same]) same++;
-    if (same < common) {
+    while (
+      matchingLength < common &&
+      this.#elementNumber(key, list[matchingLength]!) === longestElements[matchingLength]
+    )
+      matchingLength++;
+    if (matchingLength < common) {
       this.irregularLists.push(list.map((element) => this.#elementNumber(key, element)));
       return -this.irregularLists.length;
     }
     if (list.length > longestValues.length) {
-      for (let at = same; at < list.length; at++) longestElements.push(this.#elementNumber(key, list[at]!));
+      for (let at = matchingLength; at < list.length; at++)
+        longestElements.push(this.#elementNumber(key, list[at]!));
       this.keys[key]!.longestValues = list;
     }
     return list.length;
@@ -252,11 +258,11 @@ export class Recording {
    * Records whether the history is on lists or registers. The first step that shows the data type fixes it for the
    * whole history.
    */
-  #recordObjectType(what: 'lists' | 'registers', op: number): void {
-    this.#objectType ??= what;
-    if (this.#objectType !== what) {
+  #recordObjectType(objectType: 'lists' | 'registers', op: number): void {
+    this.#objectType ??= objectType;
+    if (this.#objectType !== objectType) {
       throw new MalformedTransactionError(
-        `op ${op}: these transactions are on ${this.#objectType}, and this one is on ${what}; check them separately`,
+        `op ${op}: these transactions are on ${this.#objectType}, and this one is on ${objectType}; check them separately`,
       );
     }
   }
@@ -280,7 +286,7 @@ export class Recording {
     if (key === undefined) {
       key = this.keys.length;
       this.#keysByName.set(name, key);
-      const initialValue = initialValueOf(this.#initial, name);
+      const initialValue = initialValueOf(this.#initialValue, name);
       this.keys.push({
         name,
         initialValue,
@@ -301,22 +307,22 @@ export class Recording {
       const element = elementsBySmallInteger[value];
       if (element !== undefined) return element;
     }
-    const same = identityKey(value);
-    const known = elements.size === 0 ? undefined : elements.get(same);
-    if (known !== undefined) return known;
+    const identity = identityKey(value);
+    const existing = elements.size === 0 ? undefined : elements.get(identity);
+    if (existing !== undefined) return existing;
     const element = this.values.length;
     if (fitsDenseArray(value, elementsBySmallInteger)) {
       while (elementsBySmallInteger.length <= value) elementsBySmallInteger.push(undefined);
       elementsBySmallInteger[value] = element;
-    } else elements.set(same, element);
+    } else elements.set(identity, element);
     return this.#add(key, value);
   }
 
   #addRepeatedElement(key: number, first: number): number {
     const element = this.#add(key, this.values[first]!);
     this.#firstWriteOfRepeat.set(element, first);
-    const writes = this.repeats.get(first);
-    if (writes === undefined) this.repeats.set(first, [first, element]);
+    const writes = this.repeatedWrites.get(first);
+    if (writes === undefined) this.repeatedWrites.set(first, [first, element]);
     else writes.push(element);
     return element;
   }

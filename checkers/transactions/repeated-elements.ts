@@ -21,8 +21,8 @@ interface RepeatedElement {
   /** The element by which reads refer to the value. */
   readonly element: number;
   /** The appends that may have taken effect, in the order of completion, and those that failed. */
-  readonly possible: readonly number[];
-  readonly failed: readonly number[];
+  readonly possibleAppends: readonly number[];
+  readonly failedAppends: readonly number[];
   /** The largest number of times that one read returned the value. */
   readonly occurrences: number;
 }
@@ -31,7 +31,7 @@ interface RepeatedElement {
 type AppendAssignment = ReadonlyMap<number, readonly number[] | null>;
 
 export interface JudgedLists {
-  readonly judged: JudgedTransactions;
+  readonly judgement: JudgedTransactions;
   /** The recording that the proofs refer to. */
   readonly recording: Recording;
   readonly omitsElements: boolean;
@@ -41,41 +41,46 @@ export interface JudgedLists {
 export function judgeRepeatedElements(original: Recording, budget: Budget, assignments: Budget): JudgedLists {
   const repeated = findRepeatedElements(original);
   const ambiguous = repeated.filter(
-    ({ possible, occurrences }) => possible.length > 1 && occurrences > 0 && occurrences <= possible.length,
+    ({ possibleAppends, occurrences }) =>
+      possibleAppends.length > 1 && occurrences > 0 && occurrences <= possibleAppends.length,
   );
-  const likely = repeated.map(
-    ({ element, possible, failed }) => [element, [...possible, ...failed]] as const,
+  const likelyAssignment = repeated.map(
+    ({ element, possibleAppends, failedAppends }) =>
+      [element, [...possibleAppends, ...failedAppends]] as const,
   );
   const judge = (
     changes: AppendAssignment,
     within: Budget,
-  ): { recording: Recording; judged: JudgedTransactions } => {
-    const recording = withUniqueElements(original, new Map([...likely, ...changes]), within);
-    return { recording, judged: judgeLists(recording) };
+  ): { recording: Recording; judgement: JudgedTransactions } => {
+    const recording = withUniqueElements(original, new Map([...likelyAssignment, ...changes]), within);
+    return { recording, judgement: judgeLists(recording) };
   };
-  const without = (values: readonly RepeatedElement[]): AppendAssignment =>
+  const assignmentWithout = (values: readonly RepeatedElement[]): AppendAssignment =>
     new Map(values.map(({ element }) => [element, null]));
 
-  const { recording, judged } = judge(without(ambiguous), budget);
-  const broken = new Map(judged.broken);
+  const { recording, judgement } = judge(assignmentWithout(ambiguous), budget);
+  const violatedLevels = new Map(judgement.violatedLevels);
   const open = new Set(
-    ambiguous.length === 0 ? judged.undecided : LEVELS.filter((level) => !broken.has(level)),
+    ambiguous.length === 0 ? judgement.undecidedLevels : LEVELS.filter((level) => !violatedLevels.has(level)),
   );
-  if (broken.has('read-uncommitted') && repeated.some(({ failed }) => failed.length > 0)) {
+  if (
+    violatedLevels.has('read-uncommitted') &&
+    repeated.some(({ failedAppends }) => failedAppends.length > 0)
+  ) {
     // At read uncommitted, an occurrence of a value may also come from a failed append.
     const explicable = repeated.filter(
-      (value) => value.occurrences <= value.possible.length + value.failed.length,
+      (value) => value.occurrences <= value.possibleAppends.length + value.failedAppends.length,
     );
-    if (!judge(without(explicable), budget).judged.broken.has('read-uncommitted')) {
-      broken.delete('read-uncommitted');
+    if (!judge(assignmentWithout(explicable), budget).judgement.violatedLevels.has('read-uncommitted')) {
+      violatedLevels.delete('read-uncommitted');
       open.add('read-uncommitted');
     }
   }
   if (ambiguous.length > 0) {
     const count = ambiguous.reduce((product, value) => product * arrangementCount(value), 1);
     const isExhaustive = count <= MAX_ASSIGNMENTS;
-    const lists = ambiguous.map(({ possible, occurrences }) =>
-      isExhaustive ? arrangements(possible, occurrences) : [possible],
+    const lists = ambiguous.map(({ possibleAppends, occurrences }) =>
+      isExhaustive ? arrangements(possibleAppends, occurrences) : [possibleAppends],
     );
     const alwaysBroken = new Set<Level>([...open].filter((level) => level !== 'read-uncommitted'));
     const isComplete = withinBudget(() => {
@@ -85,10 +90,10 @@ export function judgeRepeatedElements(original: Recording, budget: Budget, assig
         const found = judge(
           new Map(ambiguous.map(({ element }, at) => [element, picks[at]!])),
           within,
-        ).judged;
-        for (const level of LEVELS.filter((one) => !found.broken.has(one))) {
+        ).judgement;
+        for (const level of LEVELS.filter((one) => !found.violatedLevels.has(one))) {
           alwaysBroken.delete(level);
-          if (!found.undecided.has(level)) open.delete(level);
+          if (!found.undecidedLevels.has(level)) open.delete(level);
         }
         within = assignments;
       }
@@ -96,44 +101,50 @@ export function judgeRepeatedElements(original: Recording, budget: Budget, assig
     });
     const proof = exhaustedProof(original, ambiguous);
     for (const level of isComplete === true ? alwaysBroken : []) {
-      for (const other of LEVELS) if (implies(other, level) && open.delete(other)) broken.set(other, proof);
+      for (const other of LEVELS)
+        if (implies(other, level) && open.delete(other)) violatedLevels.set(other, proof);
     }
   }
-  return { judged: { ...judged, broken, undecided: open }, recording, omitsElements: ambiguous.length > 0 };
+  return {
+    judgement: { ...judgement, violatedLevels, undecidedLevels: open },
+    recording,
+    omitsElements: ambiguous.length > 0,
+  };
 }
 
 function findRepeatedElements({
-  repeats,
+  repeatedWrites,
   keys,
-  irregularLists: odd,
+  irregularLists,
   writers,
   outcomes,
   ends,
 }: Recording): readonly RepeatedElement[] {
   const occurrences = new Map<number, number>();
-  for (const list of [...keys.map(({ longestElements }) => longestElements), ...odd]) {
+  for (const list of [...keys.map(({ longestElements }) => longestElements), ...irregularLists]) {
     const counts = new Map<number, number>();
-    for (const element of list) if (repeats.has(element)) counts.set(element, (counts.get(element) ?? 0) + 1);
+    for (const element of list)
+      if (repeatedWrites.has(element)) counts.set(element, (counts.get(element) ?? 0) + 1);
     for (const [element, count] of counts)
       occurrences.set(element, Math.max(count, occurrences.get(element) ?? 0));
   }
   const outcomeOf = (write: number): number => outcomes.at(writers.at(write));
-  return [...repeats].map(([element, writes]) => ({
+  return [...repeatedWrites].map(([element, writes]) => ({
     element,
-    possible: [
+    possibleAppends: [
       ...writes
         .filter((write) => outcomeOf(write) === OK)
         .sort((a, b) => ends.at(writers.at(a)) - ends.at(writers.at(b))),
       ...writes.filter((write) => outcomeOf(write) === UNKNOWN),
     ],
-    failed: writes.filter((write) => outcomeOf(write) === FAILED),
+    failedAppends: writes.filter((write) => outcomeOf(write) === FAILED),
     occurrences: occurrences.get(element) ?? 0,
   }));
 }
 
-function arrangementCount({ possible, occurrences }: RepeatedElement): number {
+function arrangementCount({ possibleAppends, occurrences }: RepeatedElement): number {
   let count = 1;
-  for (let taken = 0; taken < occurrences; taken++) count *= possible.length - taken;
+  for (let taken = 0; taken < occurrences; taken++) count *= possibleAppends.length - taken;
   return count;
 }
 
@@ -147,7 +158,7 @@ function arrangements(items: readonly number[], length: number): readonly (reado
 
 function exhaustedProof({ elementKeys, writers }: Recording, ambiguous: readonly RepeatedElement[]): Proof {
   const transactions = new Set(
-    ambiguous.flatMap(({ possible }) => possible.map((write) => writers.at(write))),
+    ambiguous.flatMap(({ possibleAppends }) => possibleAppends.map((write) => writers.at(write))),
   );
   const keys = new Set(ambiguous.map(({ element }) => elementKeys.at(element)));
   return { kind: 'exhausted', keys: [...keys], transactions: [...transactions], isAboutRepeats: true };
@@ -162,15 +173,15 @@ function withUniqueElements(original: Recording, assignment: AppendAssignment, b
     begins,
     ends,
     outcomes,
-    firstSteps: firsts,
+    firstSteps,
     stepKeys,
     stepValues,
     reads,
-    irregularLists: odd,
+    irregularLists,
   } = original;
   budget.spend(10_000 + 100 * stepKeys.length);
   const listOf = (key: number, read: number): readonly number[] => {
-    const list = read < 0 ? odd[-1 - read]! : keys[key]!.longestElements.slice(0, read);
+    const list = read < 0 ? irregularLists[-1 - read]! : keys[key]!.longestElements.slice(0, read);
     budget.spend(4 * list.length);
     const counts = new Map<number, number>();
     const assigned: number[] = [];
@@ -187,7 +198,7 @@ function withUniqueElements(original: Recording, assignment: AppendAssignment, b
   // The copy uses the original's element numbers as its values, which makes them unique.
   const stepsOf = (one: number, isCompletion: boolean): Json => {
     const steps: Json[] = [];
-    for (let step = firsts.at(one); stepKeys.at(step) >= 0; step++) {
+    for (let step = firstSteps.at(one); stepKeys.at(step) >= 0; step++) {
       const [key, value] = [stepKeys.at(step), stepValues.at(step)];
       if (value < 0)
         steps.push(['r', keys[key]!.name, isCompletion ? listOf(key, reads.at(-1 - value)) : null]);
@@ -203,7 +214,8 @@ function withUniqueElements(original: Recording, assignment: AppendAssignment, b
     if (outcomes.at(one) !== OK)
       copy.recordUncommitted(one, ends.at(one), outcomes.at(one) === FAILED ? FAILED : UNKNOWN);
   }
-  for (const one of original.finished.toArray()) copy.succeed(one, ends.at(one), stepsOf(one, true));
+  for (const one of original.committedTransactions.toArray())
+    copy.recordCommit(one, ends.at(one), stepsOf(one, true));
   for (const [at, element] of copy.values.entries()) copy.values[at] = original.values[element as number]!;
   return copy;
 }

@@ -29,7 +29,7 @@ test.each(['lists', 'registers'] as const)(
       const ops = withRepeats(seed, on);
       const found = compareWithBruteForce(ops, on, { x: on === 'lists' ? [0] : 0 });
       expect(describeFirstDifference(ops, found), `seed ${seed}`).toBeUndefined();
-      for (const one of found) counts[one.found]++;
+      for (const one of found) counts[one.actual]++;
     }
     expect(Math.min(counts.holds, counts.broken)).toBeGreaterThan(500);
     expect(counts.undecided).toBeLessThanOrEqual(on === 'lists' ? counts.holds / 20 : 0);
@@ -51,7 +51,7 @@ test(
       });
       const all = compareWithBruteForce(ops, 'registers', seed % 2 === 0 ? {} : { x: 1 });
       expect(describeFirstDifference(ops, all), `seed ${seed}`).toBeUndefined();
-      for (const one of all) found.add(one.found);
+      for (const one of all) found.add(one.actual);
       expect(all).not.toEqual([]);
     }
     expect(found).toEqual(new Set(['holds', 'broken']));

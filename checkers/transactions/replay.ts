@@ -59,7 +59,7 @@ class Replay {
 
   constructor(recording: Recording) {
     this.#recording = recording;
-    const { keys, values, length, stepKeys, finished } = recording;
+    const { keys, values, length, stepKeys, committedTransactions } = recording;
     this.#priorStateByElement = new Int32Array(values.length).fill(-1);
     this.#initialStates = new Int32Array(keys.length);
     let states = 0;
@@ -90,17 +90,18 @@ class Replay {
     this.#nextWaiter = new Int32Array(length);
     this.#isDone = new Uint8Array(length);
     this.#readyStack = new Int32Array(length);
-    this.#realTimeWaiters = new Int32Array(finished.length + 1).fill(-1);
+    this.#realTimeWaiters = new Int32Array(committedTransactions.length + 1).fill(-1);
     this.#computeRealTimeOrder();
   }
 
   #computeRealTimeOrder(): void {
-    const { begins, ends, finished, length } = this.#recording;
+    const { begins, ends, committedTransactions, length } = this.#recording;
     let ended = 0;
     // Transactions are numbered in the order in which they began.
     for (let one = 0; one < length; one++) {
       const begin = begins.at(one);
-      while (ended < finished.length && ends.at(finished.at(ended)) < begin) ended++;
+      while (ended < committedTransactions.length && ends.at(committedTransactions.at(ended)) < begin)
+        ended++;
       this.#requiredStates[one] = ended;
     }
   }
@@ -112,7 +113,7 @@ class Replay {
 
   /** Returns false if a transaction needs a state that its list has already passed. */
   run(): boolean {
-    const { outcomes, finished, length } = this.#recording;
+    const { outcomes, committedTransactions, length } = this.#recording;
     const unknown = this.#findObservedUnknowns();
     const read = new Int32Array(this.#initialStates.length).fill(-1);
     const appended = new Int32Array(this.#initialStates.length).fill(-1);
@@ -122,7 +123,8 @@ class Replay {
       if (!this.#recordRequirements(one, read, appended)) return false;
     }
     // Most stores commit in response order.
-    for (let at = 0; at < finished.length; at++) if (!this.#runWithDependents(finished.at(at))) return false;
+    for (let at = 0; at < committedTransactions.length; at++)
+      if (!this.#runWithDependents(committedTransactions.at(at))) return false;
     for (let one = 0; one < length; one++)
       if (unknown[one] === 1 && !this.#runWithDependents(one)) return false;
     return true;
@@ -153,9 +155,9 @@ class Replay {
 
   /** Records a transaction's requirements. `read` and `appended` hold the last such transaction for each list. */
   #recordRequirements(one: number, read: Int32Array, appended: Int32Array): boolean {
-    const { firstSteps: firsts, stepKeys, stepValues, reads, keys } = this.#recording;
-    this.#steps[one] = firsts.at(one);
-    for (let step = firsts.at(one); ; step++) {
+    const { firstSteps, stepKeys, stepValues, reads, keys } = this.#recording;
+    this.#steps[one] = firstSteps.at(one);
+    for (let step = firstSteps.at(one); ; step++) {
       const key = stepKeys.at(step);
       if (key < 0) return true;
       const value = stepValues.at(step);
@@ -224,8 +226,8 @@ class Replay {
   }
 
   #runTransaction(one: number): boolean {
-    const { firstSteps: firsts, stepKeys, stepValues, finished } = this.#recording;
-    for (let step = firsts.at(one); ; step++) {
+    const { firstSteps, stepKeys, stepValues, committedTransactions } = this.#recording;
+    for (let step = firstSteps.at(one); ; step++) {
       const key = stepKeys.at(step);
       if (key < 0) break;
       const isUnread = this.#stateByStep[step]! < 0;
@@ -243,7 +245,10 @@ class Replay {
     }
     this.#isDone[one] = 1;
     this.#remainingCount--;
-    while (this.#endedCount < finished.length && this.#isDone[finished.at(this.#endedCount)] === 1) {
+    while (
+      this.#endedCount < committedTransactions.length &&
+      this.#isDone[committedTransactions.at(this.#endedCount)] === 1
+    ) {
       this.#wakeWaiters(this.#realTimeWaiters, ++this.#endedCount);
     }
     return true;

@@ -10,10 +10,14 @@ type Steps = readonly (readonly [string, Json, Json])[];
 
 /** Builds a history in which all transactions overlap and commit. */
 function concurrentHistory(...transactions: readonly Steps[]): readonly Op[] {
-  const asked = (steps: Steps): Json =>
+  const withoutResults = (steps: Steps): Json =>
     steps.map(([f, key, value]) => [f, key, f === 'r' || f === 'select' ? null : value]);
   return [
-    ...transactions.map((steps, process) => ({ process, type: 'invoke' as const, value: asked(steps) })),
+    ...transactions.map((steps, process) => ({
+      process,
+      type: 'invoke' as const,
+      value: withoutResults(steps),
+    })),
     ...transactions.map((value, process) => ({ process, type: 'ok' as const, value })),
   ].map((op, index) => ({ ...op, index, time: index, f: 'txn' }));
 }
@@ -173,8 +177,8 @@ test.each<[Steps, string]>([
 });
 
 test('a transaction history whose predicates cannot be checked is rejected', () => {
-  const twice = concurrentHistory([['insert', 'g', 1]], [['insert', 'g', 1]]);
-  expect(check(twice, 'serializable')).toMatchObject({
+  const duplicateInserts = concurrentHistory([['insert', 'g', 1]], [['insert', 'g', 1]]);
+  expect(check(duplicateInserts, 'serializable')).toMatchObject({
     verdict: 'unknown',
     summary: expect.stringContaining('only once'),
   });

@@ -29,19 +29,22 @@ export function levelToJudge(level: RequestedLevel, hasPredicates: boolean): Lev
 
 export function decideRequestedLevel(
   evidence: ProofEvidence,
-  checked: LevelCheckResult,
+  levelCheckResult: LevelCheckResult,
   level: RequestedLevel,
   hasRepeats: boolean,
 ): RequestedLevelResult {
-  const { broken, undecided } = checked.judged;
+  const { violatedLevels, undecidedLevels } = levelCheckResult.judgement;
   const outcomeOf = (one: Level): RequestedLevelResult['outcome'] =>
-    broken.has(one) ? 'broken' : undecided.has(one) ? 'undecided' : 'holds';
+    violatedLevels.has(one) ? 'broken' : undecidedLevels.has(one) ? 'undecided' : 'holds';
   const hasPredicates = evidence.predicates !== undefined;
-  const judged = levelToJudge(level, hasPredicates);
-  const decision = { outcome: outcomeOf(judged), ...anomaliesOf(evidence, checked, judged) };
+  const judgedLevel = levelToJudge(level, hasPredicates);
+  const decision = {
+    outcome: outcomeOf(judgedLevel),
+    ...anomaliesOf(evidence, levelCheckResult, judgedLevel),
+  };
   if (effectiveLevel(level, hasPredicates) !== 'monotonic-atomic-view') {
     const relabeled = (anomaly: LevelAnomaly): LevelAnomaly =>
-      anomaly.level === judged ? { ...anomaly, level } : anomaly;
+      anomaly.level === judgedLevel ? { ...anomaly, level } : anomaly;
     return { ...decision, broken: decision.broken.map(relabeled), others: decision.others.map(relabeled) };
   }
   if (outcomeOf('read-atomic') === 'holds' || decision.outcome !== 'holds') return decision;

@@ -30,9 +30,9 @@ export function hasSchedule(
   for (let state = 0; state < states; state++) for (const target of targets(state)) before[target]!++;
 
   const keysOf = new Map<number, number[]>();
-  for (const [key, { unread }] of lines.entries()) {
-    if (unread.length < 2) continue;
-    for (const appender of unread) keysOf.set(appender, [...(keysOf.get(appender) ?? []), key]);
+  for (const [key, { unreadWriters }] of lines.entries()) {
+    if (unreadWriters.length < 2) continue;
+    for (const appender of unreadWriters) keysOf.set(appender, [...(keysOf.get(appender) ?? []), key]);
   }
   const holder = new Map<number, number>();
   const waiting = new Map<number, number[]>();
@@ -49,13 +49,13 @@ export function hasSchedule(
 
   let done = 0;
   for (;;) {
-    const state = commits.pop() ?? others.pop() ?? holding.take();
+    const state = commits.pop() ?? others.pop() ?? holding.takeFirst();
     if (state === undefined) return done === states;
     const keys = keysOf.get(state >> 1) ?? [];
     if ((state & 1) === 0) {
-      const held = keys.find((key) => holder.has(key));
-      if (held !== undefined) {
-        waiting.set(held, [...(waiting.get(held) ?? []), state]);
+      const lockedKey = keys.find((key) => holder.has(key));
+      if (lockedKey !== undefined) {
+        waiting.set(lockedKey, [...(waiting.get(lockedKey) ?? []), state]);
         continue;
       }
       for (const key of keys) holder.set(key, state >> 1);
@@ -92,7 +92,7 @@ class ReadyQueue {
   }
 
   /** Removes the first transaction and returns its begin state. */
-  take(): number | undefined {
+  takeFirst(): number | undefined {
     while (this.#lowestReadyRank < this.#isReady.length && this.#isReady[this.#lowestReadyRank] === 0)
       this.#lowestReadyRank++;
     if (this.#lowestReadyRank === this.#isReady.length) return undefined;

@@ -18,14 +18,14 @@ export class Timings {
   readonly #completionTimes: number[] = [];
   readonly #nodes: (string | undefined)[] = [];
 
-  invoked({ index, time, node }: Op): void {
+  onInvocation({ index, time, node }: Op): void {
     this.#invocationIndices.push(index);
     this.#invocationTimes.push(time);
     this.#completionTimes.push(NaN);
     this.#nodes.push(node);
   }
 
-  completed(invocation: Op, { time, node }: Op): void {
+  onCompletion(invocation: Op, { time, node }: Op): void {
     const row = this.#rowOf(invocation.index);
     this.#completionTimes[row] = time;
     if (node !== undefined) this.#nodes[row] = node;

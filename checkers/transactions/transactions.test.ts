@@ -55,7 +55,7 @@ const CASES: readonly (readonly [
   name?: string,
 ])[] = [
   [
-    'nothing wrong',
+    'no anomaly',
     history('+0 a x 1', '-0 ok', '+1 r x 1, a x 2', '-1 ok', '+0 r x 1 2'),
     ['strict-serializable'],
     undefined,
@@ -84,7 +84,7 @@ const CASES: readonly (readonly [
     'stale read, in real time',
   ],
   [
-    'a session that forgets',
+    'a session misses its own earlier transaction',
     history('+0 a x 1', '-0 ok', '+0 r x'),
     ['serializable'],
     'stale read, within sessions',
@@ -95,12 +95,17 @@ const CASES: readonly (readonly [
     ['session-causal', 'parallel-snapshot-isolation'],
     'long fork',
   ],
-  ['its own append is missing', history('+0 a x 1, r x'), ['read-committed'], 'internal'],
-  ['unknown, and seen', history('+0 a x 1', '-0 info', '+1 r x 1'), ['strict-serializable'], undefined],
+  ['a transaction misses its own append', history('+0 a x 1, r x'), ['read-committed'], 'internal'],
+  [
+    'a transaction of unknown outcome is observed',
+    history('+0 a x 1', '-0 info', '+1 r x 1'),
+    ['strict-serializable'],
+    undefined,
+  ],
 ];
 
 describe('anomalies and the levels that still hold', () => {
-  const cases = CASES.map(([what, ops, holds, name]) => ({ what, ops, holds, name }));
+  const cases = CASES.map(([title, ops, holds, name]) => ({ what: title, ops, holds, name }));
   test.each(cases)(
     'the transaction check reports the anomaly and the isolation levels that still hold: $what',
     ({ ops, holds, name }) => {
@@ -175,9 +180,9 @@ test('the transaction check reports a duplicate list element with its reader and
 });
 
 test('a transaction dependency cycle is explained in as few steps as its keys and sessions allow', () => {
-  const between = Array.from({ length: 20 }, (_, at) => `+${at + 2} a x ${at + 2}`);
+  const fillerSteps = Array.from({ length: 20 }, (_, at) => `+${at + 2} a x ${at + 2}`);
   const all = Array.from({ length: 22 }, (_, at) => at + 1).join(' ');
-  const ops = history('+1 a x 1, a y 1', ...between, '+30 a x 22, r y', `+31 r x ${all}`);
+  const ops = history('+1 a x 1, a y 1', ...fillerSteps, '+30 a x 22, r y', `+31 r x ${all}`);
   const [{ name, sentences }] = checkHistory(ops).details!.broken as [TransactionsDetails['broken'][number]];
   expect(name).toBe('read skew');
   expect(sentences).toEqual([

@@ -89,27 +89,34 @@ export class Transactions implements Checker {
     if (this.#recording.length === 0)
       return this.#buildResult('unknown', 'there is no transaction to check', null);
     const { onDecided } = this.#options;
-    const early = onDecided && ((checked: LevelCheckResult): void => onDecided(this.#resultOf(checked)));
+    const onEarlyResult =
+      onDecided &&
+      ((levelCheckResult: LevelCheckResult): void => onDecided(this.#resultOf(levelCheckResult)));
     const level = levelToJudge(this.#level, this.#predicates !== undefined);
-    const checked = withinBudget(() => checkLevels(this.#recording, level, this.#options, early));
+    const checked = withinBudget(() => checkLevels(this.#recording, level, this.#options, onEarlyResult));
     if (checked instanceof OutOfBudget)
       return this.#buildResult('unknown', LIMIT_MESSAGES[checked.resource], null);
     return this.#resultOf(checked);
   }
 
-  #resultOf(checked: LevelCheckResult): CheckResult {
-    const { judged } = checked;
+  #resultOf(levelCheckResult: LevelCheckResult): CheckResult {
+    const { judgement } = levelCheckResult;
     const evidence = {
-      recording: checked.recording,
+      recording: levelCheckResult.recording,
       timings: this.#timings,
       faults: this.#faults.faults,
       finalReads: this.#finalReads,
       predicates: this.#predicates,
     };
-    const decision = decideRequestedLevel(evidence, checked, this.#level, this.#recording.repeats.size > 0);
-    const details = this.#buildDetails(checked, decision);
+    const decision = decideRequestedLevel(
+      evidence,
+      levelCheckResult,
+      this.#level,
+      this.#recording.repeatedWrites.size > 0,
+    );
+    const details = this.#buildDetails(levelCheckResult, decision);
     const { committed, transactions } = details;
-    const held = `${formatCount(committed, 'transaction')} on ${formatCount(details.keys, this.#predicates ? 'row' : 'key')}`;
+    const countText = `${formatCount(committed, 'transaction')} on ${formatCount(details.keys, this.#predicates ? 'row' : 'key')}`;
     const others =
       details.holds.length === 0
         ? 'no level holds'
@@ -121,21 +128,21 @@ export class Transactions implements Checker {
       return { ...this.#buildResult('invalid', `${anomalies[0]!.summary}; ${others}`, details), anomalies };
     }
     if (decision.outcome === 'undecided') {
-      const why = judged.exhausted
-        ? LIMIT_MESSAGES[judged.exhausted]
-        : this.#recording.repeats.size > 0 || this.#recording.isOfRegisters
+      const reason = judgement.exhaustedResource
+        ? LIMIT_MESSAGES[judgement.exhaustedResource]
+        : this.#recording.repeatedWrites.size > 0 || this.#recording.isOfRegisters
           ? 'values were written more than once, so reads do not show which write they returned; write unique values'
           : 'the order of appends that no read returned is unknown; end with a read of every key';
-      return this.#buildResult('unknown', `${this.#level} is not decided: ${why}`, details);
+      return this.#buildResult('unknown', `${this.#level} is not decided: ${reason}`, details);
     }
     if (committed === 0) return this.#buildResult('unknown', 'no transaction committed', details);
     const rest =
       transactions > committed ? `; ${transactions - committed} more failed or have an unknown outcome` : '';
     const isStrongest = details.holds.some((level) => level === this.#level || level === 'read-committed');
-    const more = isStrongest ? '' : `, even ${details.holds.join(' and ')}`;
+    const strongerSuffix = isStrongest ? '' : `, even ${details.holds.join(' and ')}`;
     return this.#buildResult(
       'valid',
-      `${held} ${committed === 1 ? 'is' : 'are'} ${this.#level}${more}${rest}`,
+      `${countText} ${committed === 1 ? 'is' : 'are'} ${this.#level}${strongerSuffix}${rest}`,
       details,
     );
   }
@@ -145,11 +152,11 @@ export class Transactions implements Checker {
     else this.#faults.push(op);
   }
 
-  #onPairingEvent(paired: PairingEvent): void {
-    if (this.#recording.length === 0 && hasPredicates(paired.invocation.value))
+  #onPairingEvent(pairingEvent: PairingEvent): void {
+    if (this.#recording.length === 0 && hasPredicates(pairingEvent.invocation.value))
       this.#predicates ??= new PredicateHistory();
-    if (this.#predicates === undefined) this.#record(paired);
-    else this.#predicates.push(paired);
+    if (this.#predicates === undefined) this.#record(pairingEvent);
+    else this.#predicates.push(pairingEvent);
   }
 
   #expandPredicates(predicates: PredicateHistory): void {
@@ -158,26 +165,27 @@ export class Transactions implements Checker {
     this.#pendingByProcess.clear();
     try {
       if (this.#whyUnsupported === undefined)
-        for (const paired of predicates.expanded()) this.#record(paired);
+        for (const paired of predicates.expandedEvents()) this.#record(paired);
     } catch (error) {
       if (!(error instanceof MalformedTransactionError)) throw error;
       this.#whyUnsupported = error.message;
     }
   }
 
-  #record(paired: PairingEvent): void {
-    const { index, process, value } = paired.invocation;
-    if (paired.kind === 'invoked') {
-      this.#timings.invoked(paired.invocation);
+  #record(pairingEvent: PairingEvent): void {
+    const { index, process, value } = pairingEvent.invocation;
+    if (pairingEvent.kind === 'invoked') {
+      this.#timings.onInvocation(pairingEvent.invocation);
       // `Number` only narrows the type: client ops always have numeric processes.
       this.#pendingByProcess.set(process, this.#recording.begin(Number(process), index, value));
       return;
     }
-    const { completion } = paired;
-    this.#timings.completed(paired.invocation, completion);
+    const { completion } = pairingEvent;
+    this.#timings.onCompletion(pairingEvent.invocation, completion);
     const transaction = this.#pendingByProcess.get(process)!;
     this.#pendingByProcess.delete(process);
-    if (completion.type === 'ok') this.#recording.succeed(transaction, completion.index, completion.value);
+    if (completion.type === 'ok')
+      this.#recording.recordCommit(transaction, completion.index, completion.value);
     else
       this.#recording.recordUncommitted(
         transaction,
@@ -186,20 +194,23 @@ export class Transactions implements Checker {
       );
   }
 
-  #buildDetails({ judged, notes }: LevelCheckResult, anomalies: RequestedLevelResult): TransactionsDetails {
-    const { broken, undecided } = judged;
-    const holds = LEVELS.filter((level) => !broken.has(level) && !undecided.has(level));
+  #buildDetails(
+    { judgement, notes }: LevelCheckResult,
+    anomalies: RequestedLevelResult,
+  ): TransactionsDetails {
+    const { violatedLevels, undecidedLevels } = judgement;
+    const holds = LEVELS.filter((level) => !violatedLevels.has(level) && !undecidedLevels.has(level));
     return {
       level: this.#level,
       transactions: this.#recording.length,
-      committed: this.#recording.finished.length,
+      committed: this.#recording.committedTransactions.length,
       keys: this.#recording.keys.length,
       holds: strongestLevels(holds),
       broken: anomalies.broken.map((anomaly, at) =>
         at === 0 ? { ...anomaly, sentences: [...anomaly.sentences, ...notes] } : anomaly,
       ),
       others: anomalies.others,
-      undecided: [...undecided],
+      undecided: [...undecidedLevels],
       finalReads: this.#finalReads ?? null,
     };
   }
@@ -214,9 +225,9 @@ export class Transactions implements Checker {
 }
 
 /** Returns the names of the anomalies that violate the requested level. `broken` also has those of stronger levels. */
-function violationsIn({ level, broken, others }: TransactionsDetails, judged: Level): readonly string[] {
+function violationsIn({ level, broken, others }: TransactionsDetails, judgedLevel: Level): readonly string[] {
   const isLevel = (name: RequestedLevel): name is Level => LEVELS.some((one) => one === name);
   const violates = (anomaly: LevelAnomaly, index: number): boolean =>
-    index === 0 || anomaly.level === level || (isLevel(anomaly.level) && implies(judged, anomaly.level));
+    index === 0 || anomaly.level === level || (isLevel(anomaly.level) && implies(judgedLevel, anomaly.level));
   return [...new Set([...broken.filter(violates), ...others].map(titleOf))];
 }

@@ -81,14 +81,11 @@ class Audit implements Checker {
       return this.#unknownResult(error!.message);
     if (result.verdict === 'unknown') return result;
     const subject = `step() of your model "${this.#model.source.name}"`;
-    const {
-      mutationExample: mutated,
-      hasRejected,
-      hasForged,
-      substitute,
-    } = probeModel(this.#model, this.#samples);
-    if (mutated !== undefined)
-      return this.#unknownResult(`${subject} modified its state for ${mutated}; return a new state instead`);
+    const { mutationExample, hasRejected, hasForged, substitute } = probeModel(this.#model, this.#samples);
+    if (mutationExample !== undefined)
+      return this.#unknownResult(
+        `${subject} modified its state for ${mutationExample}; return a new state instead`,
+      );
     if (result.verdict === 'invalid') return result;
     if (substitute !== undefined && !hasRejected) {
       return this.#unknownResult(
@@ -157,9 +154,9 @@ function probeModel(model: UserModel, samples: readonly SampledOperation[]): Aud
         findings.substitute ??= `${describeState(other)} for the made-up ${describeOperation(input, forged)}`;
     }
     // Apply the operation twice: a model without results, such as a mutex, can only reject a repeated operation.
-    const again = attempt(next, input, output);
-    if (typeof again === 'symbol' || again instanceof Promise)
-      findings.substitute ??= `${describeState(again)} for ${describeOperation(input, output)}`;
+    const secondResult = attempt(next, input, output);
+    if (typeof secondResult === 'symbol' || secondResult instanceof Promise)
+      findings.substitute ??= `${describeState(secondResult)} for ${describeOperation(input, output)}`;
     if (findings.mutationExample !== undefined) break;
     state = next;
   }

@@ -5,7 +5,7 @@ import type { Input, Output } from '../linearizable/operations.ts';
 import { describeOperation } from './user-model.ts';
 
 export class MissingRejections {
-  readonly #initial: unknown;
+  readonly #initialState: unknown;
   /** The functions for which `step` has returned `ILLEGAL`. */
   readonly #rejectingFunctions = new Set<string>();
   /** By function: the first doubtful result, with its operation. */
@@ -13,7 +13,7 @@ export class MissingRejections {
   #undefinedStateExample: string | undefined;
 
   constructor(initial: unknown) {
-    this.#initial = initial;
+    this.#initialState = initial;
   }
 
   readonly observe = (state: unknown, input: Input, output: Output | undefined, next: unknown): void => {
@@ -22,9 +22,9 @@ export class MissingRejections {
       return;
     const describe = (): string => `${inspect(next)} for ${describeOperation(input, output)}`;
     // A model that starts from another value has no use for the state `undefined`, so a `return` is missing.
-    if (next === undefined && this.#initial !== undefined) this.#undefinedStateExample ??= describe();
+    if (next === undefined && this.#initialState !== undefined) this.#undefinedStateExample ??= describe();
     // Otherwise the value may be a state: one that was written or read, or an emptied object.
-    const isEmptied = next !== undefined && next === this.#initial;
+    const isEmptied = next !== undefined && next === this.#initialState;
     const mayBeState = isEmptied || (next !== undefined && (next === input.value || next === output.value));
     if (!mayBeState && output.value !== undefined && !this.#doubtfulResults.has(input.f))
       this.#doubtfulResults.set(input.f, describe());

@@ -35,8 +35,8 @@ export function isUserModel(model: Model | undefined): model is Model & UserMode
   return model !== undefined && 'source' in model && 'takeError' in model;
 }
 
-export function userModel(given: Model<unknown, never, never> | Model): Model {
-  const source = given as Model<unknown, Input, Output>;
+export function userModel(originalModel: Model<unknown, never, never> | Model): Model {
+  const source = originalModel as Model<unknown, Input, Output>;
   let firstError: ModelError | undefined;
   const guarded = (method: 'init' | 'step' | (typeof OPTIONAL_METHODS)[number]) => {
     const call = source[method] as (...args: unknown[]) => unknown;

@@ -76,7 +76,7 @@ describe('a history in a test', () => {
     });
   });
 
-  test('an inconclusive or timed-out check is unknown and does not pass', async () => {
+  test('a linearizability assertion that is inconclusive or times out gives unknown and does not pass', async () => {
     await expect(assertLinearizable([], 'register')).rejects.toThrow(
       /unknown whether linearizable[^]*non-vacuity/,
     );
@@ -89,14 +89,14 @@ describe('a history in a test', () => {
       { process: 2000, type: 'invoke', f: 'read' },
       { process: 2000, type: 'ok', f: 'read', value },
     ]);
-    const hard = [...writes, ...reads, ...writes.map((op): GivenOp => ({ ...op, type: 'ok' }))];
-    await expect(judgeHistory(hard, 'register', { memory: 1, keepIn })).resolves.toMatchObject({
+    const hardHistory = [...writes, ...reads, ...writes.map((op): GivenOp => ({ ...op, type: 'ok' }))];
+    await expect(judgeHistory(hardHistory, 'register', { memory: 1, keepIn })).resolves.toMatchObject({
       verdict: 'unknown',
       message: expect.stringContaining('the search needs more than') as unknown,
     });
   });
 
-  test('a custom model is used, even if it has the name of a built-in one', async () => {
+  test('a linearizability assertion uses a custom model, even if it has the name of a built-in one', async () => {
     const anything: Model = { name: 'register', init: () => null, step: (state) => state };
     expect(await judgeHistory(writeThenReadHistory(null), anything, { keepIn })).toMatchObject({
       verdict: 'valid',
@@ -125,8 +125,8 @@ describe('a history in a test', () => {
   ])(
     'assertLinearizable throws an error for a malformed history instead of giving a verdict: %#',
     async (history, model, message) => {
-      const given = history as readonly GivenOp[];
-      await expect(assertLinearizable(given, model, { keepIn })).rejects.toMatchObject({
+      const givenOps = history as readonly GivenOp[];
+      await expect(assertLinearizable(givenOps, model, { keepIn })).rejects.toMatchObject({
         name: 'HistoryMistake',
         message: expect.stringContaining(message) as unknown,
       });
@@ -149,8 +149,8 @@ describe('a plan in a test', () => {
     'runPlan resolves if the verdict is the expected one, and the run folder can be checked again',
     { tags: ['deep'] },
     async () => {
-      const out = join(folder, 'results');
-      const run = await runPlan(plan, { out });
+      const resultsFolder = join(folder, 'results');
+      const run = await runPlan(plan, { out: resultsFolder });
       expect(run.verdict).toMatchObject({ plan: 'in-a-test', seed: 3, verdict: 'valid' });
       await assertLinearizable(run.folder);
       await assertLinearizable(join(run.folder, 'history.jsonl'), 'kv');
@@ -170,11 +170,11 @@ describe('a plan in a test', () => {
   });
 
   test('runPlan reports all errors of an invalid plan and starts nothing', async () => {
-    const out = join(folder, 'results');
-    await expect(runPlan({ ...plan, host: 'simm', tiem: '1s' }, { out })).rejects.toThrow(
+    const resultsFolder = join(folder, 'results');
+    await expect(runPlan({ ...plan, host: 'simm', tiem: '1s' }, { out: resultsFolder })).rejects.toThrow(
       /simm[^]*tiem|tiem[^]*simm/,
     );
-    expect(existsSync(out)).toBe(false);
+    expect(existsSync(resultsFolder)).toBe(false);
   });
 });
 

@@ -38,10 +38,10 @@ const opSchema = z.object({
 const NON_CLIENT_PROCESS = /nemesis|^(?:host|runner)$/i;
 
 /** Converts the given ops to history ops. Throws `HistoryMistake` if they are invalid. */
-export function opsOf(given: readonly GivenOp[], keepBigints = false): readonly Op[] {
-  if (!Array.isArray(given)) throw new HistoryMistake('expected an array of ops, or a path');
+export function opsOf(givenOps: readonly GivenOp[], keepBigints = false): readonly Op[] {
+  if (!Array.isArray(givenOps)) throw new HistoryMistake('expected an array of ops, or a path');
   let last = { index: -1, time: -Infinity };
-  return (given as readonly GivenOp[]).map((one, at): Op => {
+  return (givenOps as readonly GivenOp[]).map((one, at): Op => {
     const read = opSchema.safeParse(one);
     if (!read.success) {
       const [issue] = read.error.issues;
@@ -71,11 +71,11 @@ export function opsOf(given: readonly GivenOp[], keepBigints = false): readonly 
 }
 
 /** Returns the ops with the value of `field` as their key. */
-export function withKeysFromField(field: string, given: readonly GivenOp[]): readonly GivenOp[] {
-  const keys = given.map((op) => ownProperty(op, field));
+export function withKeysFromField(field: string, givenOps: readonly GivenOp[]): readonly GivenOp[] {
+  const keys = givenOps.map((op) => ownProperty(op, field));
   if (keys.every((key) => key === undefined))
     throw new HistoryMistake(`option \`key\`: no op has a field named ${field}`);
-  return given.map((op, at) => {
+  return givenOps.map((op, at) => {
     const key = keys[at];
     return key === undefined ? op : { ...op, key: typeof key === 'string' ? key : JSON.stringify(key) };
   });

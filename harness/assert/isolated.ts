@@ -9,8 +9,8 @@ import { HistoryFormatError } from '../../history/reader.ts';
 import { didYouMean } from '../fields/diagnostic.ts';
 import { limitsOf, prepare, type CheckRequest } from '../judge/prepare.ts';
 import { RunningCheck } from '../judge/judge.ts';
-import { judgePrepared } from '../judge/judged.ts';
-import { CHECK_MEMORY, CHECK_TIMEOUT_MS } from '../judge/limits.ts';
+import { judgePreparedHistory } from '../judge/judged.ts';
+import { CHECK_MEMORY_BYTES, CHECK_TIMEOUT_MS } from '../judge/limits.ts';
 import { AmbiguousHistoryError } from '../interpret/ambiguous-history-error.ts';
 import { checkLines } from '../report/terminal/verdict.ts';
 import { HistoryMistake, opsOf } from './given-history.ts';
@@ -41,7 +41,7 @@ export async function judgeTransactions(
     ...(init !== undefined && { init }),
     timeout: timeout ?? CHECK_TIMEOUT_MS,
     isTimeoutDefault: timeout === undefined,
-    memory: memory ?? CHECK_MEMORY,
+    memory: memory ?? CHECK_MEMORY_BYTES,
     isMemoryDefault: memory === undefined,
   };
   const checks =
@@ -49,9 +49,13 @@ export async function judgeTransactions(
       ? await checkFile(history, checkRequest)
       : await checkOps(history, level, checkRequest);
   const { verdict } = checks.find(({ checker }) => checker === 'transactions')!;
-  const told = checks.filter((check) => check.checker === 'transactions');
-  const said = { valid: `${level}`, invalid: `not ${level}`, unknown: `unknown whether ${level}` }[verdict];
-  const message = stripVTControlCharacters([said, ...checkLines(verdict, told, undefined)].join('\n'));
+  const reportedChecks = checks.filter((check) => check.checker === 'transactions');
+  const verdictText = { valid: `${level}`, invalid: `not ${level}`, unknown: `unknown whether ${level}` }[
+    verdict
+  ];
+  const message = stripVTControlCharacters(
+    [verdictText, ...checkLines(verdict, reportedChecks, undefined)].join('\n'),
+  );
   return { verdict, message };
 }
 
@@ -77,9 +81,9 @@ async function checkOps(
 }
 
 async function checkFile(path: string, checkRequest: CheckRequest): Promise<readonly CheckResult[]> {
-  const silent = { read: () => {}, checked: () => {}, clear: () => {} };
+  const silent = { read: () => {}, reportDecidedKeys: () => {}, clear: () => {} };
   try {
-    const { judged } = await judgePrepared(
+    const { judged } = await judgePreparedHistory(
       await prepare(path, checkRequest, false, silent),
       checkRequest,
       silent,

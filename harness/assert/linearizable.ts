@@ -19,7 +19,7 @@ import { Explainer, type Explanation } from '../explain/index.ts';
 import { historyJudgeOptions } from '../judge/history-options.ts';
 import { prepare, type CheckRequest } from '../judge/prepare.ts';
 import { RunningCheck } from '../judge/judge.ts';
-import { judgePrepared } from '../judge/judged.ts';
+import { judgePreparedHistory } from '../judge/judged.ts';
 import { describeInterpretation } from '../judge/interpretation-text.ts';
 import type { FailedCas, Interpretation, NilReads } from '../judge/interpretation.ts';
 import { interpretationOf } from '../judge/interpret.ts';
@@ -101,7 +101,7 @@ interface CheckOutcome {
   readonly explanation: Explanation | undefined;
   readonly operations: number;
   /** A description of how the history was interpreted, such as `register from null, one object`. */
-  readonly about: string;
+  readonly interpretationText: string;
   readonly otherChoice?: RecheckSuggestion | undefined;
 }
 
@@ -136,8 +136,8 @@ export async function judgeHistory(
   const hasNativeValues = isOwn && ops.some(({ value }, at) => !isDeepStrictEqual(value, history[at]!.value));
   const found = await checkOps(ops, hasNativeValues ? withNativeValues(model) : model, options);
   const { verdict } = found;
-  const kept = verdict === 'valid' ? undefined : saveHistory(ops, options.keepIn ?? 'results');
-  return { verdict, message: messageOf(found, kept && checkCommandFor(kept, model, options)) };
+  const savedFile = verdict === 'valid' ? undefined : saveHistory(ops, options.keepIn ?? 'results');
+  return { verdict, message: messageOf(found, savedFile && checkCommandFor(savedFile, model, options)) };
 }
 
 async function checkOps(
@@ -148,43 +148,43 @@ async function checkOps(
   const surveyor = new HistoryProfiler();
   for (const op of ops) surveyor.push(op);
   const profile = surveyor.finish();
-  const judged = async (
+  const judgeRequest = async (
     checkRequest: CheckRequest,
     explain: boolean,
-  ): Promise<CheckOutcome & { readonly meaning: Interpretation }> => {
-    const meaning = rethrowAsHistoryMistake(() =>
+  ): Promise<CheckOutcome & { readonly interpretation: Interpretation }> => {
+    const interpretation = rethrowAsHistoryMistake(() =>
       interpretationOf(profile, 'jsonl', undefined, checkRequest),
     );
-    const { reading, ...asked } = rethrowAsHistoryMistake(() =>
-      historyJudgeOptions(meaning, undefined, checkRequest.timeout, checkRequest.ownModel),
+    const { readOptions, ...judgeOptions } = rethrowAsHistoryMistake(() =>
+      historyJudgeOptions(interpretation, undefined, checkRequest.timeout, checkRequest.ownModel),
     );
-    const meant = translateOps(ops, reading?.wording);
-    const linearizable = { ...asked.linearizable, memory: checkRequest.memory, explain };
-    const judgement = new RunningCheck({ ...asked, linearizable });
-    for (const op of meant) judgement.push(op);
+    const translatedOps = translateOps(ops, readOptions?.translation);
+    const linearizable = { ...judgeOptions.linearizable, memory: checkRequest.memory, explain };
+    const judgement = new RunningCheck({ ...judgeOptions, linearizable });
+    for (const op of translatedOps) judgement.push(op);
     const { verdict, checks, ops: operations } = await judgement.finish();
     const results = checks as readonly CheckResult[];
     const explainer = Explainer.forChecks(results);
-    for (const op of explainer === undefined ? [] : meant) explainer?.push(op);
+    for (const op of explainer === undefined ? [] : translatedOps) explainer?.push(op);
     const explanation = explainer?.finish();
     return {
       verdict,
       checks: results,
       explanation,
       operations,
-      about: describeInterpretation(meaning),
-      meaning,
+      interpretationText: describeInterpretation(interpretation),
+      interpretation,
     };
   };
   const checkRequest = toCheckRequest(model, options);
-  const found = await judged(checkRequest, true);
+  const found = await judgeRequest(checkRequest, true);
   const { verdict, checks } = found;
   const other = await suggestRecheck(
-    found.meaning,
+    found.interpretation,
     { verdict, checks: checks as RunVerdict['checks'] },
     async (userOptions) => {
       const timeout = Math.min(checkRequest.timeout, RECHECK_TIMEOUT_MS);
-      return (await judged({ ...checkRequest, ...userOptions, timeout }, false)).verdict;
+      return (await judgeRequest({ ...checkRequest, ...userOptions, timeout }, false)).verdict;
     },
   );
   return { ...found, otherChoice: other };
@@ -196,15 +196,15 @@ function translateOps(
   wording: ConstructorParameters<typeof Translator>[0] | undefined,
 ): readonly Op[] {
   if (wording === undefined) return ops;
-  const meant: Op[] = [];
-  const translator = new Translator(wording, (op) => meant.push(op));
+  const translatedOps: Op[] = [];
+  const translator = new Translator(wording, (op) => translatedOps.push(op));
   for (const [at, op] of ops.entries()) {
     const problem = translator.push(op);
     if (problem !== undefined) throw new HistoryMistake(`op ${at}: ${problem}`);
   }
   const problem = translator.end();
   if (problem !== undefined) throw new HistoryMistake(problem);
-  return meant;
+  return translatedOps;
 }
 
 async function checkFile(
@@ -212,17 +212,24 @@ async function checkFile(
   model: GivenModel | undefined,
   options: LinearizableOptions,
 ): Promise<CheckOutcome> {
-  const silent = { read: () => {}, checked: () => {}, clear: () => {} };
+  const silent = { read: () => {}, reportDecidedKeys: () => {}, clear: () => {} };
   const checkRequest = toCheckRequest(model, options);
   try {
-    const { prepared, judged, explanation, otherChoice } = await judgePrepared(
+    const { preparedHistory, judged, explanation, otherChoice } = await judgePreparedHistory(
       await prepare(path, checkRequest, false, silent),
       checkRequest,
       silent,
     );
     const { verdict, checks, ops: operations } = judged;
-    const { about } = prepared;
-    return { verdict, checks: checks as readonly CheckResult[], operations, explanation, about, otherChoice };
+    const { about } = preparedHistory;
+    return {
+      verdict,
+      checks: checks as readonly CheckResult[],
+      operations,
+      explanation,
+      interpretationText: about,
+      otherChoice,
+    };
   } catch (error) {
     if (error instanceof AmbiguousHistoryError || error instanceof HistoryFormatError)
       throw new HistoryMistake(error.message);
@@ -241,7 +248,9 @@ function toCheckRequest(model: GivenModel | undefined, options: LinearizableOpti
     checker: 'linearizable',
     timeout,
     memory,
-    ...(map && { map: new Map(Object.entries(map).map(([ours, theirs]) => [theirs, ours])) }),
+    ...(map && {
+      map: new Map(Object.entries(map).map(([canonicalName, userName]) => [userName, canonicalName])),
+    }),
     ...(typeof model === 'string' && { model }),
     ...(typeof model === 'object' && { ownModel: userModel(model) }),
   };
@@ -257,9 +266,9 @@ function rethrowAsHistoryMistake<T>(decide: () => T): T {
 }
 
 /** Formats the result. If the verdict is not valid, omits the checks that passed. */
-function messageOf(found: CheckOutcome, command: string | undefined): string {
-  const { verdict, checks, explanation, operations, about, otherChoice: other } = found;
-  const told = verdict === 'valid' ? checks : checks.filter((check) => check.verdict !== 'valid');
+function messageOf(checkOutcome: CheckOutcome, command: string | undefined): string {
+  const { verdict, checks, explanation, operations, interpretationText, otherChoice } = checkOutcome;
+  const reportedChecks = verdict === 'valid' ? checks : checks.filter((check) => check.verdict !== 'valid');
   const userOptions =
     verdict === 'invalid'
       ? 'not linearizable'
@@ -267,10 +276,12 @@ function messageOf(found: CheckOutcome, command: string | undefined): string {
         ? 'linearizable'
         : 'unknown whether linearizable';
   const lines = [
-    `${userOptions}: ${operations} operations, ${about}`,
+    `${userOptions}: ${operations} operations, ${interpretationText}`,
     ...warningLines(checks),
-    ...checkLines(verdict, told, explanation),
-    ...(other === undefined ? [] : ['', `with ${other.option} it is ${other.verdict}: ${other.why}`]),
+    ...checkLines(verdict, reportedChecks, explanation),
+    ...(otherChoice === undefined
+      ? []
+      : ['', `with ${otherChoice.option} it is ${otherChoice.verdict}: ${otherChoice.why}`]),
     ...(command === undefined ? [] : ['', `to reproduce:  ${command}`]),
   ];
   return stripVTControlCharacters(lines.join('\n'));
@@ -283,7 +294,7 @@ function checkCommandFor(
 ): string | undefined {
   // Only a model name can appear in the command that repeats the check; a model object cannot.
   if (typeof model === 'object') return undefined;
-  const names = Object.entries(map).map(([ours, theirs]) => `${ours}=${theirs}`);
+  const names = Object.entries(map).map(([canonicalName, userName]) => `${canonicalName}=${userName}`);
   const options: readonly (readonly [string, string | undefined])[] = [
     ['model', model],
     ['key', key],

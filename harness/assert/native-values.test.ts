@@ -17,8 +17,8 @@ test.each<[string, unknown, unknown, unknown]>([
   ['Buffer', Buffer.from('ab'), new Uint8Array([97, 98]), Buffer.from('ac')],
   ['Date', new Date(5), new Date(5), new Date(6)],
   ['bigint', 2n ** 64n, 2n ** 64n, 2n ** 64n + 1n],
-])('a recorded %s is compared by its content', async (_, written, same, other) => {
-  expect((await judgeHistory(writeThenReadHistory(written, same), 'register', OPTIONS)).verdict).toBe(
+])('a recorded %s is compared by its content', async (_, written, equalValue, other) => {
+  expect((await judgeHistory(writeThenReadHistory(written, equalValue), 'register', OPTIONS)).verdict).toBe(
     'valid',
   );
   const { verdict, message } = await judgeHistory(writeThenReadHistory(written, other), 'register', OPTIONS);

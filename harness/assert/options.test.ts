@@ -27,10 +27,10 @@ test.each([
 });
 
 test('runPlan applies overrides that are given as an object in `set`', async () => {
-  const out = mkdtempSync(join(tmpdir(), 'faultline-assert-'));
-  onTestFinished(() => rmSync(out, { recursive: true }));
+  const resultsFolder = mkdtempSync(join(tmpdir(), 'faultline-assert-'));
+  onTestFinished(() => rmSync(resultsFolder, { recursive: true }));
   const { verdict } = await runPlan(PLAN, {
-    out,
+    out: resultsFolder,
     set: { name: 'renamed', 'system.nodes': 1, 'workload.ops': { get: 1, put: 1 } },
   });
   expect(verdict.plan).toBe('renamed');

@@ -77,12 +77,12 @@ export async function runPlan(plan: string | PlanFields, options: RunPlanOptions
       : resolvePlan(source.text, source.file, overrides, catalogue);
   if ('problems' in loaded) throw new PlanMistake(formatProblems(loaded.problems));
   const outcome = await runResolved(loaded.plan, {
-    out,
+    resultsFolder: out,
     signal,
     onEvent,
     reproduce: (folder) => {
-      const shown = shellWord(relative(process.cwd(), folder) || '.');
-      return [`faultline replay ${shown}`, `faultline run ${shown}/plan.yaml`];
+      const displayPath = shellWord(relative(process.cwd(), folder) || '.');
+      return [`faultline replay ${displayPath}`, `faultline run ${displayPath}/plan.yaml`];
     },
   });
   const { verdict, folder } = outcome;

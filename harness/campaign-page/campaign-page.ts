@@ -53,7 +53,7 @@ export function campaignPageHtml(campaign: StoredCampaign, links: Links): string
       ['Duration', formatWallTime(elapsed)],
       ...(start ? [['Started (UTC)', formatUtc(start)] as const] : []),
     ],
-    lead: [totalsContent(report, findings), warningsContent(report)],
+    introduction: [totalsContent(report, findings), warningsContent(report)],
     sections: [
       overviewSection(report, groups, findings.slice(MAX_SECTIONS)),
       ...groups.flatMap((group, index) => [
@@ -79,7 +79,7 @@ export function campaignPageHtml(campaign: StoredCampaign, links: Links): string
     ],
     data: {
       growth: [growth, codeGrowth].filter((chart) => chart !== undefined),
-      why: detailed.flatMap((finding) => whyChart(finding.why, whyChartId(finding)) ?? []),
+      why: detailed.flatMap((finding) => whyChart(finding.whyReport, whyChartId(finding)) ?? []),
     },
   });
 }
@@ -90,7 +90,7 @@ export function linkedRuns(campaign: StoredCampaign): readonly string[] {
   const runs = [
     ...findingsIn(campaign)
       .slice(0, MAX_SECTIONS)
-      .flatMap(({ example, shrunk }) => [example, shrunk?.run]),
+      .flatMap(({ example, shrunkCase }) => [example, shrunkCase?.run]),
     ...unknowns.slice(0, MAX_REASONS).map((group) => runsOf(campaign, group)[0]),
   ];
   return [...new Set(runs.flatMap((run) => run?.folder.path ?? []))];

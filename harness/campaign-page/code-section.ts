@@ -46,12 +46,16 @@ export function codeSection(
   const shards = report.traits?.blocks.length ?? 1;
   const title = `Blocks reached, by the number of seeds${shards > 1 ? `, in the best of ${shards} shards` : ''}`;
   const rows = packages
-    .filter((each) => each.enteredFunctions < each.functions && (each.isOwn || each.enteredFunctions > 0))
+    .filter(
+      (codePackage) =>
+        codePackage.enteredFunctions < codePackage.functions &&
+        (codePackage.isOwn || codePackage.enteredFunctions > 0),
+    )
     .slice(0, MAX_PACKAGES)
-    .map((each) => [
-      each.name,
-      ratioBar(each.enteredFunctions, each.functions, 'valid'),
-      neverEnteredContent(each),
+    .map((codePackage) => [
+      codePackage.name,
+      ratioBar(codePackage.enteredFunctions, codePackage.functions, 'valid'),
+      neverEnteredContent(codePackage),
     ]);
   const files = [CODE_FILES.neverEntered, CODE_FILES.lcov].flatMap((name) => {
     const file = join(path, basename(report.code!.folder), name);
@@ -83,13 +87,13 @@ export function codeSection(
 function neverEnteredContent({
   functions,
   enteredFunctions,
-  neverEntered: names,
+  neverEntered,
 }: CodeReport['packages'][number]): Content {
-  const others = functions - enteredFunctions - names.length;
-  const rest = names.length === 0 ? `${count(others)} without a name` : ` and ${count(others)} more`;
+  const others = functions - enteredFunctions - neverEntered.length;
+  const rest = neverEntered.length === 0 ? `${count(others)} without a name` : ` and ${count(others)} more`;
   return [
     joinContent(
-      names.map((name) => code(elideMiddle(name, MAX_NAME_LENGTH))),
+      neverEntered.map((name) => code(elideMiddle(name, MAX_NAME_LENGTH))),
       ', ',
     ),
     others > 0 && markup`<span class="soft">${rest}</span>`,

@@ -25,22 +25,26 @@ export function comparisonHtml(
     return note(['Each failing seed was derived from another seed, so none can be compared. ', advice]);
   if (passing.seeds === 0)
     return note('No independently generated seed passed, so there is nothing to compare with.');
-  const { compared, differences } = compare(failing, passing, Object.keys(traits.findings).length + 1);
+  const { comparedTraitCount, differences } = compare(
+    failing,
+    passing,
+    Object.keys(traits.findings).length + 1,
+  );
   const significant = differences
     .filter(({ isSignificant }) => isSignificant)
     .slice(0, MAX_SIGNIFICANT_TRAITS);
-  const list = (shown: readonly TraitDifference[], barTone: Tone): Content =>
+  const list = (shownDifferences: readonly TraitDifference[], barTone: Tone): Content =>
     longTable(
       ['Trait', narrowColumn('Failing seeds'), narrowColumn('Passing seeds')],
-      shown.map((each) => [
-        each.trait,
-        ratioBar(each.failing, failing.seeds, barTone),
-        ratioBar(each.passing, passing.seeds),
+      shownDifferences.map((difference) => [
+        difference.trait,
+        ratioBar(difference.failingSeeds, failing.seeds, barTone),
+        ratioBar(difference.passingSeeds, passing.seeds),
       ]),
       MAX_ROWS,
     );
   const basis = [
-    `Compared ${plural(compared, 'trait')} of ${count(failing.seeds)} failing and ${plural(passing.seeds, 'passing seed')}`,
+    `Compared ${plural(comparedTraitCount, 'trait')} of ${count(failing.seeds)} failing and ${plural(passing.seeds, 'passing seed')}`,
     failing.seeds < seeds ? ', without the seeds that were derived from others. ' : '. ',
   ];
   if (significant.length === 0)

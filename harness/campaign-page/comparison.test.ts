@@ -12,9 +12,9 @@ test('in a campaign report, a feature of all 12 failing seeds and a third of 90 
   const failing = { seeds: 12, with: { 'statement: merge': 12, 'fault: crash': 7, 'fault: pause': 12 } };
   const passing = { seeds: 90, with: { 'statement: merge': 30, 'fault: crash': 45, 'fault: pause': 90 } };
   expect(compare(failing, passing)).toMatchObject({
-    compared: 2,
+    comparedTraitCount: 2,
     differences: [
-      { trait: 'statement: merge', failing: 12, passing: 30, isSignificant: true },
+      { trait: 'statement: merge', failingSeeds: 12, passingSeeds: 30, isSignificant: true },
       { trait: 'fault: crash', isSignificant: false },
     ],
   });
@@ -31,9 +31,9 @@ test('in a campaign report, a feature of the only failing seed and of none of 20
 });
 
 test('an overlap of two faults is not reported as correlated with failure if one of the faults alone explains the difference', () => {
-  const sample = (seeds: number, crash: number, pause: number, both: number): TraitSample => ({
+  const sample = (seeds: number, crash: number, pause: number, overlapCount: number): TraitSample => ({
     seeds,
-    with: { 'fault: crash': crash, 'fault: pause': pause, 'overlap: crash with pause': both },
+    with: { 'fault: crash': crash, 'fault: pause': pause, 'overlap: crash with pause': overlapCount },
   });
   expect(significantTraits(sample(100, 100, 50, 50), sample(1000, 200, 500, 100))).toEqual(['fault: crash']);
   expect(significantTraits(sample(100, 100, 100, 100), sample(1000, 500, 500, 100))).toContain(
@@ -44,11 +44,11 @@ test('an overlap of two faults is not reported as correlated with failure if one
 test('if 60 features of the runs are unrelated to the failure, at most 1% of campaigns show a significant one', () => {
   const random = randomStream(1, 'comparison');
   const sample = (seeds: number): TraitSample => {
-    const drawn = (percent: number): number =>
+    const drawCount = (percent: number): number =>
       Array.from({ length: seeds }, () => random.int(100) < percent).filter(Boolean).length;
     return {
       seeds,
-      with: Object.fromEntries(Array.from({ length: 60 }, (_, n) => [`mark: ${n}`, drawn(5 + n)])),
+      with: Object.fromEntries(Array.from({ length: 60 }, (_, n) => [`mark: ${n}`, drawCount(5 + n)])),
     };
   };
   const campaigns = Array.from({ length: 300 }, () => significantTraits(sample(8), sample(40)));

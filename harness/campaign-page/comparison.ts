@@ -14,8 +14,8 @@ const PAGE_SIGNIFICANCE_LEVEL = 0.05;
 export interface TraitDifference {
   readonly trait: string;
   /** The numbers of failing and of passing seeds that have the trait. */
-  readonly failing: number;
-  readonly passing: number;
+  readonly failingSeeds: number;
+  readonly passingSeeds: number;
   /** The probability of a difference at least this large if the trait is unrelated to the failure. */
   readonly p: number;
   readonly isSignificant: boolean;
@@ -23,7 +23,7 @@ export interface TraitDifference {
 
 export interface Comparison {
   /** The number of traits that some seeds have and others lack. */
-  readonly compared: number;
+  readonly comparedTraitCount: number;
   /** The least probable first. */
   readonly differences: readonly TraitDifference[];
 }
@@ -53,9 +53,9 @@ export function compare(failing: TraitSample, passing: TraitSample, comparisons 
     // An overlap of two faults must also stand out among the seeds that have either fault.
     const bases = [[failing.seeds, passing.seeds] as const, ...impliedTraits(trait).map(countsOf)];
     const p = Math.max(...bases.map(([m, n]) => fisherExactTest(a, m, b, n)));
-    return [{ trait, failing: a, passing: b, p, isSignificant: p <= threshold }];
+    return [{ trait, failingSeeds: a, passingSeeds: b, p, isSignificant: p <= threshold }];
   });
-  return { compared: varying.length, differences: differences.sort((x, y) => x.p - y.p) };
+  return { comparedTraitCount: varying.length, differences: differences.sort((x, y) => x.p - y.p) };
 }
 
 /**

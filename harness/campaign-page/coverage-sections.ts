@@ -35,9 +35,9 @@ export function coverageGrowthChart({ traits, tally }: ExplorationReport): Growt
   }));
   const seeds = [...new Set([0, tally.seeds, ...events.map((event) => event.seeds)])].sort((a, b) => a - b);
   const lines = Object.entries(CHART_LINES).flatMap(([name, kinds]) => {
-    const own = events.filter(({ kind }) => kinds.includes(kind));
-    const values = seeds.map((until) => own.filter((event) => event.seeds <= until).length);
-    return own.length === 0 ? [] : { name, values };
+    const eventsOfKinds = events.filter(({ kind }) => kinds.includes(kind));
+    const values = seeds.map((until) => eventsOfKinds.filter((event) => event.seeds <= until).length);
+    return eventsOfKinds.length === 0 ? [] : { name, values };
   });
   return lines.length === 0 ? undefined : { id: 'growth', seeds, lines };
 }
@@ -78,7 +78,7 @@ function saturationText({ seeds, lines }: GrowthChart): string {
 
 export function neverReachedSection({ marks, met, reach }: ExplorationReport): Section | undefined {
   const howToReach = (mark: string): Content => {
-    const found = reach?.find((each) => each.mark === mark);
+    const found = reach?.find((search) => search.mark === mark);
     if (found?.by === undefined) return 'no option that was tried';
     return [code(found.by), ` (${found.seeds} of ${plural(found.tried, 'seed')})`];
   };

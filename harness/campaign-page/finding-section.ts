@@ -69,7 +69,8 @@ function explanationContent(
   if (run === undefined) return summary;
   const { checks, explanation } = run.verdict;
   const proof =
-    group.checker === 'transactions' && proofsIn(checks).find((each) => titleOf(each) === group.kind);
+    group.checker === 'transactions' &&
+    proofsIn(checks).find((candidate) => titleOf(candidate) === group.kind);
   if (proof) {
     const transactions = proof.transactions.map(({ steps }, index) => [
       `T${index + 1}: `,
@@ -83,24 +84,25 @@ function explanationContent(
 }
 
 function causeContent(finding: CampaignFinding): Content {
-  const { why, examinedRun, shrunk } = finding;
-  if (why === undefined) return false;
-  const run = examinedRun === shrunk?.run ? 'the shrunk run' : `the run of seed ${examinedRun?.verdict.seed}`;
+  const { whyReport, examinedRun, shrunkCase } = finding;
+  if (whyReport === undefined) return false;
+  const run =
+    examinedRun === shrunkCase?.run ? 'the shrunk run' : `the run of seed ${examinedRun?.verdict.seed}`;
   const needs = necessaryFactors(finding).map(
-    ({ name, with: kept, without }) =>
-      markup`<li>${name} <span class="soft">(${kept.failed} of ${plural(kept.runs, 'run')} failed with it, and ${without.failed} of ${without.runs} without)</span></li>`,
+    ({ name, with: withFactor, without }) =>
+      markup`<li>${name} <span class="soft">(${withFactor.failed} of ${plural(withFactor.runs, 'run')} failed with it, and ${without.failed} of ${without.runs} without)</span></li>`,
   );
   return [
     markup`<h3>Cause</h3>`,
     needs.length === 0
       ? markup`<p>The experiments on ${run} did not establish that any fault or setting is necessary.</p>`
       : markup`<p>In ${run}, the failure needs:</p><ul>${needs}</ul>`,
-    collapsible('The experiments of faultline why', whyContent(why, whyChartId(finding))),
+    collapsible('The experiments of faultline why', whyContent(whyReport, whyChartId(finding))),
   ];
 }
 
 function shrunkContent(finding: CampaignFinding, links: Links): Content {
-  const { example, shrunk, group } = finding;
+  const { example, shrunkCase, group } = finding;
   const heading = markup`<h3>Shrunk case</h3>`;
   // The script reproduces the run's first anomaly, which its first line names.
   const script = example && group.checker === 'transactions' ? scriptOf(example) : undefined;
@@ -113,8 +115,8 @@ function shrunkContent(finding: CampaignFinding, links: Links): Content {
         'Run the script',
       ),
     ];
-  if (shrunk === undefined) return false;
-  const { run, from, to, minimal, signature, changedFrom } = shrunk;
+  if (shrunkCase === undefined) return false;
+  const { run, from, to, minimal, signature, changedFrom } = shrunkCase;
   const size = ({ nodes, ops, faults }: ShrunkCase['to']): string =>
     `${plural(nodes, 'node')}, ${plural(ops, 'operation')}, ${plural(faults, 'fault')}`;
   const events = eventLines(run);
@@ -131,16 +133,18 @@ function shrunkContent(finding: CampaignFinding, links: Links): Content {
 }
 
 function commandsContent(finding: CampaignFinding, campaign: StoredCampaign): Content {
-  const { signature, group, example, shrunk } = finding;
+  const { signature, group, example, shrunkCase } = finding;
   const plan = currentPathOf(campaign, group.failures[0]?.plan);
-  const again =
+  const rerunCommand =
     plan !== undefined && copyableCommand(`faultline run ${formatPathArgument(plan)}`, 'Run the seed');
-  if (example === undefined) return again || note('No run or plan of this finding is in the results folder.');
+  if (example === undefined)
+    return rerunCommand || note('No run or plan of this finding is in the results folder.');
   const isDone = (verb: string): boolean =>
-    (verb === 'shrink' && shrunk !== undefined) || (verb === 'why' && necessaryFactors(finding).length > 0);
+    (verb === 'shrink' && shrunkCase !== undefined) ||
+    (verb === 'why' && necessaryFactors(finding).length > 0);
   return [
     copyableCommand(`faultline replay ${formatPathArgument(example.folder.path)}`, 'Replay'),
-    again,
+    rerunCommand,
     diagnosticCommands(example.folder, example.verdict, signature).map(
       ({ verb, line, purpose }) => !isDone(verb) && copyableCommand(line, purpose),
     ),

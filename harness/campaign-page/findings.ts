@@ -16,9 +16,9 @@ export interface CampaignFinding {
   readonly status: Status;
   /** A recorded run that shows the finding. */
   readonly example: StoredRun | undefined;
-  readonly shrunk: ShrunkCase | undefined;
+  readonly shrunkCase: ShrunkCase | undefined;
   /** The most conclusive result of `why` for the finding, and the run that it examined. */
-  readonly why: WhyReport | undefined;
+  readonly whyReport: WhyReport | undefined;
   readonly examinedRun: StoredRun | undefined;
 }
 
@@ -41,19 +41,22 @@ export function findingsIn(campaign: StoredCampaign): readonly CampaignFinding[]
   return groups.map((group, index) => {
     const signature = signatureOf(group);
     const runs = runsOf(campaign, group);
-    const shrunk = runs.map((run) => shrunkCaseOf(run, group)).find((found) => found !== undefined);
-    const [examined] = [...runs, ...(shrunk ? [shrunk.run] : [])]
-      .map((run) => ({ run, why: readWhy(run.folder.path) }))
-      .filter(({ why }) => why?.finding.signature === signature)
-      .sort((a, b) => necessaryFactors(b).length - necessaryFactors(a).length || b.why!.runs - a.why!.runs);
+    const shrunkCase = runs.map((run) => shrunkCaseOf(run, group)).find((found) => found !== undefined);
+    const [examined] = [...runs, ...(shrunkCase ? [shrunkCase.run] : [])]
+      .map((run) => ({ run, whyReport: readWhy(run.folder.path) }))
+      .filter(({ whyReport }) => whyReport?.finding.signature === signature)
+      .sort(
+        (a, b) =>
+          necessaryFactors(b).length - necessaryFactors(a).length || b.whyReport!.runs - a.whyReport!.runs,
+      );
     return {
       id: `finding-${index + 1}`,
       signature,
       group,
       status: statusOf(group),
       example: runs[0],
-      shrunk,
-      why: examined?.why,
+      shrunkCase,
+      whyReport: examined?.whyReport,
       examinedRun: examined?.run,
     };
   });
@@ -67,8 +70,8 @@ export function runsOf(campaign: StoredCampaign, { failures }: FailureGroup): re
   );
 }
 
-export function necessaryFactors({ why }: Pick<CampaignFinding, 'why'>): readonly WhyFactor[] {
-  return why?.factors.filter(({ conclusion }) => conclusion === 'necessary') ?? [];
+export function necessaryFactors({ whyReport }: Pick<CampaignFinding, 'whyReport'>): readonly WhyFactor[] {
+  return whyReport?.factors.filter(({ conclusion }) => conclusion === 'necessary') ?? [];
 }
 
 /** Repeatedly takes the cause that most of the remaining findings need. Each finding is in exactly one group. */
@@ -82,7 +85,10 @@ export function groupByCause(findings: readonly CampaignFinding[]): readonly Cau
   if (members === undefined || members.length < 2)
     return findings.map((finding) => ({ causes: [], findings: [finding] }));
   const causes = causesOf(members[0]!).filter((cause) =>
-    members.every((each) => causesOf(each).includes(cause)),
+    members.every((candidate) => causesOf(candidate).includes(cause)),
   );
-  return [{ causes, findings: members }, ...groupByCause(findings.filter((each) => !members.includes(each)))];
+  return [
+    { causes, findings: members },
+    ...groupByCause(findings.filter((candidate) => !members.includes(candidate))),
+  ];
 }

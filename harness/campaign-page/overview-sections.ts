@@ -26,7 +26,7 @@ export function overviewSection(
   const findings = [...groups.flatMap((group) => group.findings), ...others];
   const heading = { id: 'findings', title: 'Findings' };
   if (findings.length === 0) return { ...heading, body: markup`<p>No seed showed a violation.</p>` };
-  const hasCauses = findings.some(({ why }) => why !== undefined);
+  const hasCauses = findings.some(({ whyReport }) => whyReport !== undefined);
   const rows = findings.map((finding) => [
     badge(finding.status),
     link(others.includes(finding) ? undefined : `#${finding.id}`, finding.signature),
@@ -39,7 +39,7 @@ export function overviewSection(
   const body = [
     longTable(hasCauses ? [...columns, 'Needs'] : columns, rows, MAX_ROWS),
     findings.length > 1 &&
-      findings.some(({ why, example }) => why === undefined && example !== undefined) &&
+      findings.some(({ whyReport, example }) => whyReport === undefined && example !== undefined) &&
       note([
         'Findings that share a necessary cause are grouped once ',
         code('faultline why'),
@@ -57,7 +57,7 @@ export function overviewSection(
 function causesOf(finding: CampaignFinding): Content {
   const causes = [...new Set(necessaryFactors(finding).map(({ id }) => id))];
   if (causes.length > 0) return joinContent(causes.map(code), ', ');
-  return markup`<span class="soft">${finding.why === undefined ? 'not examined' : 'not established'}</span>`;
+  return markup`<span class="soft">${finding.whyReport === undefined ? 'not examined' : 'not established'}</span>`;
 }
 
 /** Introduces the findings that share a cause, with the counts by which `why` found it necessary for each. */

@@ -15,7 +15,7 @@ import { formatRunTime } from '../words/text.ts';
 import { readRun, type StoredRun } from './stored-run.ts';
 
 /** A longer run is not listed operation by operation. */
-const MAX_LISTED = 40;
+const MAX_LISTED_OPS = 40;
 
 const sizeSchema = z.object({ nodes: z.number(), faults: z.number(), ops: z.number() });
 
@@ -36,7 +36,7 @@ export interface ShrunkCase extends z.infer<typeof summarySchema> {
 /** Returns the latest shrunk run of `original` that preserved the finding. */
 export function shrunkCaseOf(original: StoredRun, finding: FailureGroup): ShrunkCase | undefined {
   const linked = shrunkRunsOf(original.folder.path)
-    .flatMap(readShrunk)
+    .flatMap(readShrunkCases)
     .findLast(({ signature, changedFrom }) => (changedFrom ?? signature) === signatureOf(finding));
   return linked ?? unlinkedCaseOf(original, finding);
 }
@@ -45,7 +45,7 @@ export function shrunkCaseOf(original: StoredRun, finding: FailureGroup): Shrunk
 function unlinkedCaseOf({ folder, verdict }: StoredRun, { checker }: FailureGroup): ShrunkCase | undefined {
   const parent = `${dirname(folder.path)}-shrunk`;
   return listFolders(parent)
-    .flatMap((name) => readShrunk(join(parent, name)))
+    .flatMap((name) => readShrunkCases(join(parent, name)))
     .find(
       ({ signature, violation, from, run }) =>
         signature === undefined &&
@@ -55,7 +55,7 @@ function unlinkedCaseOf({ folder, verdict }: StoredRun, { checker }: FailureGrou
     );
 }
 
-function readShrunk(path: string): ShrunkCase[] {
+function readShrunkCases(path: string): ShrunkCase[] {
   const run = readRun(path);
   if (run === undefined || !existsSync(run.folder.shrink)) return [];
   try {
@@ -67,14 +67,14 @@ function readShrunk(path: string): ShrunkCase[] {
 
 /** Lists the operations and faults of a short run in order. Returns nothing for a long or damaged one. */
 export function eventLines({ folder, verdict }: StoredRun): readonly string[] {
-  if (verdict.ops > MAX_LISTED) return [];
+  if (verdict.ops > MAX_LISTED_OPS) return [];
   const events: { readonly op: Op; completion?: Op }[] = [];
   try {
     for (const op of readHistory(folder.history)) {
       if (op.type === 'invoke' ? isClientOp(op) : String(op.process).startsWith('nemesis'))
         events.push({ op });
       else if (isClientOp(op)) events.findLast((event) => event.op.process === op.process)!.completion = op;
-      if (events.length > 2 * MAX_LISTED) return [];
+      if (events.length > 2 * MAX_LISTED_OPS) return [];
     }
   } catch {
     return [];

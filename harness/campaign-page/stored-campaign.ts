@@ -31,14 +31,14 @@ export function campaignFolderAt(path: string): string | undefined {
 
 /** Returns the campaign folders below `root`, newest first. */
 export function findCampaigns(root: string): readonly string[] {
-  const below = (folder: string, depth: number): readonly string[] =>
+  const findBelow = (folder: string, depth: number): readonly string[] =>
     listFolders(folder).flatMap((name) => {
       const path = join(folder, name);
       if (FOLDER_NAME.test(name)) return [path];
       const isRun = existsSync(join(path, 'plan.yaml')) && existsSync(join(path, 'nodes'));
-      return depth === MAX_DEPTH || isRun || name === 'node_modules' ? [] : below(path, depth + 1);
+      return depth === MAX_DEPTH || isRun || name === 'node_modules' ? [] : findBelow(path, depth + 1);
     });
-  return below(resolve(root), 1).toSorted((a, b) => basename(b).localeCompare(basename(a)));
+  return findBelow(resolve(root), 1).toSorted((a, b) => basename(b).localeCompare(basename(a)));
 }
 
 /** Returns the time in the folder's name, if it still has that name. */
@@ -85,6 +85,9 @@ export function currentPathOf({ path }: StoredCampaign, stored: string | undefin
     ? [join(siblings, parent, name), join(path, name)]
     : [join(siblings, name)];
   return candidates.find(
-    (each) => each !== siblings && existsSync(each) && isInside(realpathSync(siblings), realpathSync(each)),
+    (candidate) =>
+      candidate !== siblings &&
+      existsSync(candidate) &&
+      isInside(realpathSync(siblings), realpathSync(candidate)),
   );
 }

@@ -17,9 +17,9 @@ export interface MergedCampaign {
 export type MergeResult = { readonly campaigns: readonly MergedCampaign[] } | { readonly problem: string };
 
 /** Returns the campaigns by descending number of shards found. */
-export function mergeShards(found: readonly FoundRecord[]): MergeResult {
+export function mergeShards(foundRecords: readonly FoundRecord[]): MergeResult {
   const groups: FoundRecord[][] = [];
-  for (const one of found) {
+  for (const one of foundRecords) {
     const group = groups.find(([first]) => isSameCampaign(first!.record.campaign, one.record.campaign));
     if (group === undefined) groups.push([one]);
     else group.push(one);
@@ -30,16 +30,18 @@ export function mergeShards(found: readonly FoundRecord[]): MergeResult {
   for (const group of groups) {
     const records = group.sort((a, b) => a.record.shard - b.record.shard);
     const { campaign } = records[0]!.record;
-    const twice = records.findIndex(({ record }, at) => record.shard === records[at + 1]?.record.shard);
-    if (twice >= 0) {
-      const [one, other] = [records[twice]!, records[twice + 1]!];
+    const duplicateIndex = records.findIndex(
+      ({ record }, at) => record.shard === records[at + 1]?.record.shard,
+    );
+    if (duplicateIndex >= 0) {
+      const [one, other] = [records[duplicateIndex]!, records[duplicateIndex + 1]!];
       return {
         problem: `shard ${one.record.shard}/${campaign.of} is given twice, by ${one.file} and ${other.file}; leave one of them out`,
       };
     }
-    const there = new Set(records.map(({ record }) => record.shard));
+    const presentShards = new Set(records.map(({ record }) => record.shard));
     const missing = Array.from({ length: campaign.of }, (_, at) => at + 1).filter(
-      (shard) => !there.has(shard),
+      (shard) => !presentShards.has(shard),
     );
     const isOther = missing.length > 0 && campaign !== main;
     campaigns.push({

@@ -69,11 +69,11 @@ export function campaignOf(campaign: Omit<Campaign, 'faultline'>): Campaign {
 }
 
 /** Returns the file's path. Throws file system errors, e.g. on a full disk. */
-export function saveShard(out: string, record: Omit<ShardRecord, 'format'>): string {
+export function saveShard(resultsFolder: string, record: Omit<ShardRecord, 'format'>): string {
   const { campaign, shard } = record;
-  makeFolder(join(out, SHARDS_FOLDER));
+  makeFolder(join(resultsFolder, SHARDS_FOLDER));
   const name = `${campaign.command}-${digest(JSON.stringify(campaign)).slice(0, 8)}-${shard}-of-${campaign.of}.json`;
-  const file = join(out, SHARDS_FOLDER, name);
+  const file = join(resultsFolder, SHARDS_FOLDER, name);
   replaceFile(file, `${JSON.stringify({ format: FORMAT_VERSION, ...record }, null, 2)}\n`);
   return file;
 }
@@ -98,12 +98,12 @@ export function findShards(folder: string, depth = SEARCH_DEPTH): readonly Recor
     });
 }
 
-function readRecord(file: string, out: string): RecordOrProblem {
-  const unsafe = whyUnsafe(out, file);
+function readRecord(file: string, resultsFolder: string): RecordOrProblem {
+  const unsafe = whyUnsafe(resultsFolder, file);
   if (unsafe !== undefined) return { file, problem: `it ${unsafe}` };
   try {
     const read = recordSchema.safeParse(JSON.parse(readFileSync(file, 'utf8')));
-    if (read.success) return { file, out, record: read.data };
+    if (read.success) return { file, out: resultsFolder, record: read.data };
     const [issue] = read.error.issues;
     return {
       file,
@@ -120,28 +120,28 @@ export function isSameCampaign(a: Campaign, b: Campaign): boolean {
 
 /** Describes how `campaign` differs from `other`, such as `seed 2 instead of 1`. */
 export function describeDifference(campaign: Campaign, other: Campaign): string {
-  const instead = (what: string, mine: unknown, theirs: unknown): readonly string[] =>
-    isDeepStrictEqual(mine, theirs)
+  const describeMismatch = (label: string, value: unknown, otherValue: unknown): readonly string[] =>
+    isDeepStrictEqual(value, otherValue)
       ? []
-      : [`${what} ${formatSetting(mine)} instead of ${formatSetting(theirs)}`];
+      : [`${label} ${formatSetting(value)} instead of ${formatSetting(otherValue)}`];
   const names = ({ plans }: Campaign): readonly string[] => plans.map(({ name }) => name);
   const differences = [
-    ...instead('command', campaign.command, other.command),
-    ...instead('Faultline', campaign.faultline, other.faultline),
-    ...instead('shards:', campaign.of, other.of),
-    ...instead('plans:', names(campaign), names(other)),
+    ...describeMismatch('command', campaign.command, other.command),
+    ...describeMismatch('Faultline', campaign.faultline, other.faultline),
+    ...describeMismatch('shards:', campaign.of, other.of),
+    ...describeMismatch('plans:', names(campaign), names(other)),
     ...[...new Set([...Object.keys(campaign.options), ...Object.keys(other.options)])].flatMap((name) =>
-      instead(`--${name}`, campaign.options[name], other.options[name]),
+      describeMismatch(`--${name}`, campaign.options[name], other.options[name]),
     ),
   ];
   if (!isDeepStrictEqual(names(campaign), names(other))) return differences.join(', ');
   const ofPlans = campaign.plans.flatMap((plan, at) => {
-    const theirs = other.plans[at]!;
-    const seeds = instead('seed', plan.seed, theirs.seed);
+    const otherPlan = other.plans[at]!;
+    const seeds = describeMismatch('seed', plan.seed, otherPlan.seed);
     // The plan's text includes the seed, so report a changed text only if the seeds match.
     // `--known` changes the text too, because it makes runs continue after a violation.
     return seeds.length > 0 ||
-      plan.text === theirs.text ||
+      plan.text === otherPlan.text ||
       'known' in campaign.options !== 'known' in other.options
       ? seeds
       : [`a different version of the plan ${plan.name}`];

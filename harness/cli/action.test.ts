@@ -41,18 +41,18 @@ afterAll(() => rmSync(folder, { recursive: true }));
 async function runJob(
   name: string,
   shard: number,
-  more: { readonly [input: string]: string } = {},
+  extraInputs: { readonly [input: string]: string } = {},
 ): Promise<Result<{ reject: false }>> {
   const step = workflow.jobs[name]!.steps.find(({ uses }) => uses?.startsWith('OWNER/faultline'))!;
   const filled = (text: string, values: { readonly [name: string]: string }): string =>
     text.replaceAll(/\$\{\{ ([\w.-]+) \}\}/g, (_, key: string) => values[key] ?? `no ${key}`);
-  const given = Object.entries({ ...step.with, ...more }).map(([input, value]) => [
+  const givenInputs = Object.entries({ ...step.with, ...extraInputs }).map(([input, value]) => [
     `inputs.${input}`,
     filled(String(value), { 'matrix.shard': String(shard), 'github.run_number': '7' }),
   ]);
   const inputs = Object.fromEntries([
     ...Object.entries(action.inputs).map(([input, { default: value = '' }]) => [`inputs.${input}`, value]),
-    ...given,
+    ...givenInputs,
   ]) as { readonly [name: string]: string };
   const { run, env = {} } = action.runs.steps.at(-1)!;
   const script = join(folder, 'step.sh');
@@ -80,9 +80,9 @@ test(
       });
       rmSync(join(folder, 'results'), { recursive: true });
     }
-    const whole = await runJob('verdict', 0);
-    expect(whole.stdout, whole.stderr).toMatch(/4 of 4 shards\n8 seeds/);
-    expect(whole.exitCode).toBe(0);
+    const verdictJob = await runJob('verdict', 0);
+    expect(verdictJob.stdout, verdictJob.stderr).toMatch(/4 of 4 shards\n8 seeds/);
+    expect(verdictJob.exitCode).toBe(0);
     rmSync(join(folder, 'shards/shard-3'), { recursive: true });
     const lacking = await runJob('verdict', 0);
     expect([lacking.exitCode, lacking.stdout]).toEqual([
@@ -103,10 +103,14 @@ test(
       explore: join(root, 'plans/bugs/raft-kv/stale-read.yaml'),
     };
     const options = '--no-shrink --no-steer --set expect=valid';
-    const known = 'known findings.yaml';
-    const first = await runJob('shards', 0, { ...nightly, known, options: `${options} --update-known` });
+    const knownFile = 'known findings.yaml';
+    const first = await runJob('shards', 0, {
+      ...nightly,
+      known: knownFile,
+      options: `${options} --update-known`,
+    });
     expect([first.exitCode, first.stdout]).toEqual([1, expect.stringMatching(/::error.*linearizable/)]);
-    expect((await runJob('shards', 0, { ...nightly, known, options })).exitCode).toBe(0);
+    expect((await runJob('shards', 0, { ...nightly, known: knownFile, options })).exitCode).toBe(0);
     expect(readFileSync(join(folder, 'results/junit.xml'), 'utf8')).toMatch(
       /name="linearizable: [^"]+".*<skipped/,
     );

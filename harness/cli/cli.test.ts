@@ -214,7 +214,7 @@ describe('run', () => {
     },
   );
 
-  test('runs beyond the budget are skipped, and a plan that never ran does not pass', async () => {
+  test('`run` skips the runs beyond its time budget, and a plan that never ran does not pass', async () => {
     const args = ['run', plan(), '--time', '30s', '--budget', '20s', '--reporter', 'junit=junit.xml'];
     const run = await faultline(...args);
     expect(run.exitCode, run.stderr).toBe(2);
@@ -226,7 +226,7 @@ describe('run', () => {
     ['--repeat', '0'],
     ['--budget', 'soon'],
     ['--reporter', 'junit'],
-  ])('the option %s %s is rejected before anything starts', async (option, value) => {
+  ])('`run` rejects the option %s %s before anything starts', async (option, value) => {
     const run = await faultline('run', plan(), option, value);
     expect(run.exitCode).toBe(254);
     expect(run.stderr).toContain('expected');
@@ -283,8 +283,8 @@ describe('check', () => {
 
   test("`check` uses the plan's checks for a run folder, and checks no invariants for a history file alone", async () => {
     const leads = (index: number, node: string): string => {
-      const said = { role: 'leader', term: 3, leader: node, logEnd: 0, commit: 0, applied: 0 };
-      const value = { state: 'up', ...said, facts: { led: [3], committed: [] } };
+      const reportedStatus = { role: 'leader', term: 3, leader: node, logEnd: 0, commit: 0, applied: 0 };
+      const value = { state: 'up', ...reportedStatus, facts: { led: [3], committed: [] } };
       return `${JSON.stringify({ index, time: index, process: 'host', type: 'info', f: 'node.status', node, value })}\n`;
     };
     const history = join(folder, 'history.jsonl');
@@ -292,9 +292,9 @@ describe('check', () => {
       history,
       ok(0, 'invoke', 'put', '1') + ok(1, 'ok', 'put', '1') + leads(2, 'n1') + leads(3, 'n2'),
     );
-    const alone = await faultline('check', 'history.jsonl', '--checker', 'invariants');
-    expect(alone.exitCode).toBe(254);
-    expect(alone.stderr).toMatch(/checking invariants requires the run’s plan/);
+    const standaloneRun = await faultline('check', 'history.jsonl', '--checker', 'invariants');
+    expect(standaloneRun.exitCode).toBe(254);
+    expect(standaloneRun.stderr).toMatch(/checking invariants requires the run’s plan/);
 
     plan(`${PLAN}checks: [linearizable, invariants]\n`, 'plan.yaml');
     const run = await faultline('check', '.');
@@ -305,7 +305,7 @@ describe('check', () => {
     expect(one.stdout).not.toMatch(/invariants/);
   });
 
-  test('a malformed history reports the location and exits with 254', async () => {
+  test('`check` reports the location of an error in a malformed history, and exits with 254', async () => {
     writeFileSync(join(folder, 'h.jsonl'), ok(0, 'invoke', 'put', '1'));
     appendFileSync(join(folder, 'h.jsonl'), 'nonsense\n');
     const check = await faultline('check', 'h.jsonl');
@@ -324,9 +324,9 @@ describe('check', () => {
   const writes = [op(0, 'invoke', 'write', '1'), op(0, 'ok', 'write', '1')];
 
   test('several histories, gzipped or not, print one line each and a total; one invalid history decides the result', async () => {
-    const good = write('good.edn', ...writes, ...reads('1'));
-    const bad = write('bad.edn.gz', ...writes, ...reads('2'));
-    const check = await faultline('check', good, bad, '--witness', 'w', '--counterexample', 'c');
+    const validFile = write('good.edn', ...writes, ...reads('1'));
+    const invalidFile = write('bad.edn.gz', ...writes, ...reads('2'));
+    const check = await faultline('check', validFile, invalidFile, '--witness', 'w', '--counterexample', 'c');
     expect(check.exitCode, check.stderr).toBe(1);
     expect(check.stdout).toMatch(/good\.edn valid · EDN, register/);
     expect(check.stdout).toMatch(/bad\.edn\.gz invalid · EDN, register/);
@@ -341,8 +341,8 @@ describe('check', () => {
   });
 
   test('if one of several histories is malformed, none is checked', async () => {
-    const good = write('good.edn', ...writes, ...reads('1'));
-    const check = await faultline('check', good, write('bad.edn', ...writes, op(0, 'ok', 'read', '1')));
+    const validFile = write('good.edn', ...writes, ...reads('1'));
+    const check = await faultline('check', validFile, write('bad.edn', ...writes, op(0, 'ok', 'read', '1')));
     expect(check.exitCode).toBe(254);
     expect(check.stdout).toBe('');
     expect(check.stderr).toMatch(/bad\.edn:3:1: expected process 0 to invoke read before its ok/);
@@ -406,9 +406,9 @@ describe('other commands', () => {
   test('help and version exit with 0, and a misspelled command suggests the nearest one and exits with 254', async () => {
     expect((await startCli('--help')).exitCode).toBe(0);
     expect((await faultline('run', '--help')).stdout).toContain('Examples:');
-    const wrong = await startCli('rnu');
-    expect(wrong.exitCode).toBe(254);
-    expect(wrong.stderr).toContain('Did you mean run?');
+    const misspelledRun = await startCli('rnu');
+    expect(misspelledRun.exitCode).toBe(254);
+    expect(misspelledRun.stderr).toContain('Did you mean run?');
   });
 
   test('list, validate and schema print JSON with --json', async () => {

@@ -42,9 +42,9 @@ describe('every command', () => {
   });
 
   test.each(commands)('the help of %s has examples that use the command', async (command) => {
-    const said = await helpTextOf(command);
-    const [, examples] = /Examples:\n((?: {2}.*\n?)+)/.exec(said) ?? [];
-    expect(examples, said).toContain(`faultline ${command}`);
+    const helpText = await helpTextOf(command);
+    const [, examples] = /Examples:\n((?: {2}.*\n?)+)/.exec(helpText) ?? [];
+    expect(examples, helpText).toContain(`faultline ${command}`);
   });
 
   test('every command is listed in docs/reference/commands.md', () => {
@@ -77,14 +77,14 @@ test.each(documents)('%s: links resolve in the installed package', (file) => {
 test('docs/reference/verdict.md documents exactly the fields of a verdict', () => {
   const text = readFileSync(join(root, 'docs/reference/verdict.md'), 'utf8');
   const [first = ''] = text.split('\n## ');
-  const told = [...first.matchAll(/^\| `(\w+)`/gm)].map(([, name]) => name);
-  expect(told).toEqual(Object.keys(runVerdictSchema.shape));
+  const documentedNames = [...first.matchAll(/^\| `(\w+)`/gm)].map(([, name]) => name);
+  expect(documentedNames).toEqual(Object.keys(runVerdictSchema.shape));
 });
 
 test('docs/reference/checks.md documents every check', () => {
   const text = readFileSync(join(root, 'docs/reference/checks.md'), 'utf8');
-  const told = [...text.matchAll(/^\| `([\w-]+)`/gm)].map(([, name]) => name);
-  expect(told).toEqual(expect.arrayContaining(CHECKER_NAMES));
+  const documentedNames = [...text.matchAll(/^\| `([\w-]+)`/gm)].map(([, name]) => name);
+  expect(documentedNames).toEqual(expect.arrayContaining(CHECKER_NAMES));
 });
 
 test('the example history in docs/reference/history.md is well-formed and linearizable', async () => {

@@ -51,44 +51,44 @@ export function withFolderTracking(onEvent: (event: RunEvent) => void): (event: 
 export function failureOf(error: unknown): Failure {
   const usersError = userErrorText(error);
   if (usersError !== undefined) return { line: `faultline: ${toSingleLine(usersError)}`, exit: EXIT.usage };
-  const kept =
+  const recheckHint =
     currentRunFolder === undefined
       ? ''
       : `; to check what was recorded: faultline check ${shellWord(currentRunFolder)}`;
-  return { line: `faultline: ${explainError(error)}${kept}`, exit: EXIT.harness };
+  return { line: `faultline: ${explainError(error)}${recheckHint}`, exit: EXIT.harness };
 }
 
 function explainError(error: unknown): string {
   if (!(error instanceof Error)) return `internal error: ${toSingleLine(String(error))}; please report it`;
   const { code, syscall, path } = systemError(error) ?? {};
-  const said = toSingleLine(error.message);
-  if (code === undefined) return describeUnexpected(error);
+  const errorMessage = toSingleLine(error.message);
+  if (code === undefined) return describeUnexpectedError(error);
   if (DISK_FULL_CODES.includes(code)) {
-    return `no space left for results: ${said}; free some space, or choose another place with --out`;
+    return `no space left for results: ${errorMessage}; free some space, or choose another place with --out`;
   }
   // Node reports a package as missing if it runs out of file descriptors while opening its package.json.
   if (FILE_LIMIT_CODES.includes(code) || (code === 'ERR_MODULE_NOT_FOUND' && fileLimit() < LOW_FILE_LIMIT)) {
-    return `too many files are open: ${said}; allow more with "ulimit -n 4096" and try again`;
+    return `too many files are open: ${errorMessage}; allow more with "ulimit -n 4096" and try again`;
   }
   if (code === 'ERR_WORKER_OUT_OF_MEMORY') {
-    return `out of memory: ${said}; raise the limit with NODE_OPTIONS=--max-old-space-size=${suggestedHeapMb()}, or use a smaller input`;
+    return `out of memory: ${errorMessage}; raise the limit with NODE_OPTIONS=--max-old-space-size=${suggestedHeapMb()}, or use a smaller input`;
   }
   if (
     code === 'ERR_WORKER_INIT_FAILED' ||
     (syscall?.startsWith('spawn') && SPAWN_FAILURE_CODES.includes(code))
   ) {
-    return `cannot start another process or thread: ${said}; stop other programs, or raise the limit with "ulimit -u"`;
+    return `cannot start another process or thread: ${errorMessage}; stop other programs, or raise the limit with "ulimit -u"`;
   }
   if (code === 'ERR_MODULE_NOT_FOUND') {
-    return `this installation is incomplete: ${said}; reinstall it ("npm ci" in a checkout)`;
+    return `this installation is incomplete: ${errorMessage}; reinstall it ("npm ci" in a checkout)`;
   }
   if (syscall === 'uv_cwd')
     return 'the working directory no longer exists; change to another one and try again';
-  if (syscall === undefined || path === undefined) return describeUnexpected(error);
+  if (syscall === undefined || path === undefined) return describeUnexpectedError(error);
   if (UNWRITABLE_CODES.includes(code)) {
-    return `cannot use a file or folder: ${said}; choose another path (--out for run folders)`;
+    return `cannot use a file or folder: ${errorMessage}; choose another path (--out for run folders)`;
   }
-  return describeUnexpected(error);
+  return describeUnexpectedError(error);
 }
 
 /** Returns the soft limit on open files. */
@@ -106,22 +106,22 @@ function suggestedHeapMb(): number {
 }
 
 /** Points to the logs if a node failed to start. Reports any other error as a bug, with its stack frames. */
-function describeUnexpected(error: Error): string {
-  const said = toSingleLine(error.message);
-  if (/^\S+ failed to start: /.test(said)) {
-    return `${said}; see node.log and output.log in the run's folder nodes/${said.split(' ')[0]}`;
+function describeUnexpectedError(error: Error): string {
+  const errorMessage = toSingleLine(error.message);
+  if (/^\S+ failed to start: /.test(errorMessage)) {
+    return `${errorMessage}; see node.log and output.log in the run's folder nodes/${errorMessage.split(' ')[0]}`;
   }
   const frames = stackLocationsOf(error.stack ?? '');
   const at = frames.length === 0 ? '' : ` (${frames.join(' < ')})`;
-  return `internal error, please report this line: ${error.name}: ${said}${at}`;
+  return `internal error, please report this line: ${error.name}: ${errorMessage}${at}`;
 }
 
 /** Joins a message into one line. An embedded stack trace is reduced to its top frame. */
 function toSingleLine(text: string): string {
   const [place] = stackLocationsOf(text);
   if (place === undefined) return printableLine(text.trim().replace(/\s*\n\s*/g, '; '));
-  const said = text.slice(0, text.search(/\n\s+at /)).trim();
-  return `${printableLine(said.replace(/\s*\n\s*/g, '; '))} (${place})`;
+  const errorMessage = text.slice(0, text.search(/\n\s+at /)).trim();
+  return `${printableLine(errorMessage.replace(/\s*\n\s*/g, '; '))} (${place})`;
 }
 
 /** Returns stack locations such as `harness/runner/load.js:12:5`, innermost first, without Node's internal frames. */

@@ -82,13 +82,13 @@ describe.skipIf(process.platform === 'win32')('an untrusted run folder', () => {
     };
     const [run] = record.runs;
     KINDS.pipe(at(`shard/${run.folder}/pipe`));
-    const elsewhere = { ...run, folder: `../shard/${run.folder}` };
+    const foreignRun = { ...run, folder: `../shard/${run.folder}` };
     const missing = {
       ...run,
       folder: 'gone',
       verdict: { ...run.verdict, reproduce: ['faultline replay a; echo hello'] },
     };
-    writeFileSync(file, JSON.stringify({ ...record, runs: [run, elsewhere, missing] }));
+    writeFileSync(file, JSON.stringify({ ...record, runs: [run, foreignRun, missing] }));
     const merged = await faultline('merge', 'shard', '--out', 'all/out', '--json');
     expect(merged.exitCode, merged.stderr).toBe(0);
     expect(merged.stdout).not.toContain('echo hello');

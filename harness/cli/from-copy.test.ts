@@ -39,16 +39,16 @@ describe.runIf(available)('explore --moments', { tags: ['deep'] }, () => {
     expect(stdout, all).toContain('lost element');
     expect(readFileSync(log, 'utf8')).toBe('setup 2029\nprepare\n');
     expect(readdirSync(out).filter((name) => name.startsWith('.'))).toEqual([]);
-    const again = await faultline('replay', / replay (\S+)/.exec(stdout)![1]!, '--out', 'again');
-    expect(again.stdout, again.all).toMatch(/identical, byte for byte$/);
+    const replayed = await faultline('replay', / replay (\S+)/.exec(stdout)![1]!, '--out', 'again');
+    expect(replayed.stdout, replayed.all).toMatch(/identical, byte for byte$/);
   });
 
   test('explore --moments initializes the cluster for each seed if the program cannot start from a copy', async () => {
-    const once = 'mkdir started && exec "$0" -e "$1" "$2"';
+    const startOnceScript = 'mkdir started && exec "$0" -e "$1" "$2"';
     const server = `require('http').createServer((_, r) => r.end('[]')).listen(8080, process.argv[1])`;
     const faultline = smallStore({
       plan: { ...PLAN, workload: { name: 'set', keys: 1, rate: '20/s', ops: { read: 1 } } },
-      system: { command: ['sh', '-c', once, process.execPath, server, '{ip}'] },
+      system: { command: ['sh', '-c', startOnceScript, process.execPath, server, '{ip}'] },
     });
     const { stdout, all } = await faultline(...EXPLORE_MOMENTS_ARGS, '--seeds', '1');
 

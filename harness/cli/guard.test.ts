@@ -49,7 +49,7 @@ const THROW_STATEMENT = `throw new TypeError('thrown here');`;
  */
 const preloadFailingAt = (
   stage: string,
-  how: 'in its listener' | 'in an event',
+  failureSite: 'in its listener' | 'in an event',
   failure = THROW_STATEMENT,
 ): string => `
   const { write } = process.stdout;
@@ -59,22 +59,29 @@ const preloadFailingAt = (
     if (thrown || !text.includes(${JSON.stringify(stage)})) return written;
     thrown = true;
     const fail = () => { ${failure} };
-    if (${JSON.stringify(how)} === 'in its listener') fail();
+    if (${JSON.stringify(failureSite)} === 'in its listener') fail();
     setImmediate(fail);
     return written;
   };`;
 
 describe('an error in a stage of a run', () => {
-  const ends = async (stage: string, how: 'in its listener' | 'in an event'): Promise<void> => {
+  const ends = async (stage: string, failureSite: 'in its listener' | 'in an event'): Promise<void> => {
     // On a busy machine, a short run could end before its first fault.
     const time = stage.startsWith('▼') ? ['--time', '10m'] : [];
-    const run = await faultline(preloadFailingAt(stage, how), 'run', 'small.yaml', '--verbose', ...time);
+    const run = await faultline(
+      preloadFailingAt(stage, failureSite),
+      'run',
+      'small.yaml',
+      '--verbose',
+      ...time,
+    );
     expect(run.exitCode, run.stdout).toBe(255);
     expect(run.stderr.split('\n')).toHaveLength(1);
     expect(run.stderr).toContain('please report this line: TypeError: thrown here');
     if (stage === 'recording to') return;
-    const [, kept] = /to check what was recorded: (?:node \S+|faultline) check (\S+)$/.exec(run.stderr) ?? [];
-    const check = await faultline('', 'check', kept!, '--checker', 'linearizable');
+    const [, runFolder] =
+      /to check what was recorded: (?:node \S+|faultline) check (\S+)$/.exec(run.stderr) ?? [];
+    const check = await faultline('', 'check', runFolder!, '--checker', 'linearizable');
     expect(check.stdout, check.stderr).toMatch(/[✓?] linearizable/);
   };
   test.each([['recording to', 'in its listener']] as const)(
@@ -201,8 +208,17 @@ test('an error while loading a command is printed on one line, with exit code 25
 });
 
 test('a deleted working directory is reported, with exit code 255', { tags: ['deep'] }, async () => {
-  const gone = ['-c', 'mkdir gone; cd gone; rmdir ../gone; exec "$@"', 'sh', process.execPath, cliPath];
-  const run = await execa('sh', [...gone, 'run', join(folder, 'small.yaml')], { cwd: folder, reject: false });
+  const deletedCwdArgs = [
+    '-c',
+    'mkdir gone; cd gone; rmdir ../gone; exec "$@"',
+    'sh',
+    process.execPath,
+    cliPath,
+  ];
+  const run = await execa('sh', [...deletedCwdArgs, 'run', join(folder, 'small.yaml')], {
+    cwd: folder,
+    reject: false,
+  });
   expect(run.exitCode).toBe(255);
   expect(run.stderr).toMatch(/^faultline: the working directory no longer exists; .*$/);
 });

@@ -9,7 +9,7 @@ import { trySandbox } from '../hosts/sandbox/support.ts';
 import type { RunVerdict } from '../store/verdict.ts';
 
 const CLI = fileURLToPath(new URL('../../dist/harness/cli/main.js', import.meta.url));
-const { works } = await trySandbox();
+const { isSupported } = await trySandbox();
 
 /** `store NAME IP PORT` logs its start and then answers every request with 404. */
 const storeScript = (version: string): string => `#!/bin/sh
@@ -40,7 +40,7 @@ time: 7s
 require: { faults: some }
 `;
 
-test.runIf(works).for(['netns', 'proxies'])(
+test.runIf(isSupported).for(['netns', 'proxies'])(
   'node groups start in order, a stopped process stays down across a restart, and an upgrade applies on host %s',
   { tags: ['deep'] },
   async (host) => {

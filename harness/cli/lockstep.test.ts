@@ -20,18 +20,18 @@ describe.runIf(available)('host lockstep', { tags: ['deep'] }, () => {
     const { stdout, all } = await faultline(...RUN_ARGS);
 
     expect(stdout, all).toContain('9 acknowledged elements are lost');
-    const again = await faultline('replay', '--out', 'a/folder/with/a/longer/path');
-    expect(again.stdout, again.all).toMatch(/the same [\d,]+ steps .*\nidentical, byte for byte$/);
-    expect(again.exitCode).toBe(0);
+    const replayed = await faultline('replay', '--out', 'a/folder/with/a/longer/path');
+    expect(replayed.stdout, replayed.all).toMatch(/the same [\d,]+ steps .*\nidentical, byte for byte$/);
+    expect(replayed.exitCode).toBe(0);
   });
 
   test('a replay is not reported as identical if the recording has no execution hash', async () => {
-    const out = mkdtempSync(join(tmpdir(), 'faultline-out-'));
-    onTestFinished(() => rmSync(out, { recursive: true }));
+    const resultsFolder = mkdtempSync(join(tmpdir(), 'faultline-out-'));
+    onTestFinished(() => rmSync(resultsFolder, { recursive: true }));
     const faultline = smallStore({ plan: { time: '200ms', require: { okOps: 1 } } });
-    await faultline(...RUN_ARGS, '--out', out);
-    writeFileSync(join(out, 'latest/lockstep.json'), '');
-    const { stdout, all, exitCode } = await faultline('replay', join(out, 'latest'));
+    await faultline(...RUN_ARGS, '--out', resultsFolder);
+    writeFileSync(join(resultsFolder, 'latest/lockstep.json'), '');
+    const { stdout, all, exitCode } = await faultline('replay', join(resultsFolder, 'latest'));
     expect(stdout, all).toMatch(/the histories are the same\nOnly the histories were compared/);
     expect(exitCode).toBe(2);
   });

@@ -13,10 +13,10 @@ const DEBUGGER_ATTACH_HEAP_FRACTION = 0.25;
 
 /** Calls `listener` when the main thread runs out of memory. The listener must exit the process. */
 export function onMemoryExhausted(listener: (error: Error) => never): void {
-  const look = setInterval(() => {
+  const pollTimer = setInterval(() => {
     const { used_heap_size: used, heap_size_limit: limit } = getHeapStatistics();
     if (used < Math.min(DEBUGGER_ATTACH_HEAP_BYTES, limit * DEBUGGER_ATTACH_HEAP_FRACTION)) return;
-    clearInterval(look);
+    clearInterval(pollTimer);
     const inspector = process.getBuiltinModule('node:inspector');
     const session = new inspector.Session();
     session.connect();
@@ -27,5 +27,5 @@ export function onMemoryExhausted(listener: (error: Error) => never): void {
     });
     session.post('Debugger.enable');
   }, POLL_INTERVAL_MS);
-  look.unref();
+  pollTimer.unref();
 }

@@ -6,7 +6,7 @@ import { smallStore } from './testing/small-store.ts';
 const canMount = worksInSandbox('[ -c /dev/fuse ]; exec 3<>/dev/fuse');
 const SINGLE_FAULT_TIMING = { for: '100ms', every: '1h' };
 
-describe.runIf(canMount)('a fault at a moment', { tags: ['deep'] }, () => {
+describe.runIf(canMount)('a fault triggered by a file operation', { tags: ['deep'] }, () => {
   test('a crash with a file-operation trigger lands between two specific system calls, also in a replay', async () => {
     const nemesis = [
       { fault: 'crash', on: { after: 'remove', file: 'set', nth: 2 }, ...SINGLE_FAULT_TIMING },

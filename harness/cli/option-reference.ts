@@ -12,10 +12,10 @@ export function optionReference(commands: readonly Command[]): string {
     for (const row of rowsOf(command)) usersByRow.set(row, [...(usersByRow.get(row) ?? []), command.name()]);
   const shared = [...usersByRow].filter(([, names]) => names.length >= MIN_SHARING_COMMANDS);
   const sections = commands.flatMap((command) => {
-    const own = rowsOf(command).filter((row) => !shared.some(([other]) => other === row));
-    return own.length === 0
+    const ownRows = rowsOf(command).filter((row) => !shared.some(([other]) => other === row));
+    return ownRows.length === 0
       ? []
-      : [`### Options of \`${command.name()}\``, own.map((row) => `- ${row}`).join('\n')];
+      : [`### Options of \`${command.name()}\``, ownRows.map((row) => `- ${row}`).join('\n')];
   });
   return [
     OPTIONS_HEADING,

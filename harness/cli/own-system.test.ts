@@ -24,14 +24,14 @@ beforeAll(() => {
 afterAll(() => rmSync(folder, { recursive: true }));
 
 /** Writes a module and its plan, and returns the plan's name. */
-function writeProject(name: string, members: string, options = '{}', more = 'time: 2s'): string {
+function writeProject(name: string, members: string, options = '{}', extraYaml = 'time: 2s'): string {
   writeFileSync(join(folder, `${name}.mjs`), moduleWith(members));
   const plan = `
 system: { name: ./${name}.mjs, nodes: 1, options: ${options} }
 host: sim
 workload: { name: kv, clients: 1, rate: 20/s, keys: 1 }
 seed: 1
-${more}`;
+${extraYaml}`;
   writeFileSync(join(folder, `${name}.yaml`), plan);
   return `${name}.yaml`;
 }

@@ -8,7 +8,7 @@ import { afterEach, beforeEach, describe, expect, test, vi } from 'vitest';
 import { trySandbox } from '../hosts/sandbox/support.ts';
 
 const CLI = fileURLToPath(new URL('../../dist/harness/cli/main.js', import.meta.url));
-const { works } = await trySandbox();
+const { isSupported } = await trySandbox();
 
 /** A server that stores nothing and answers every read with 404. */
 const SERVER_COMMAND = 'exec python3 -m http.server --bind "$1" 8080';
@@ -56,7 +56,7 @@ function timeOf(f: string, type: string): number {
 }
 
 // Where a test says "without waiting", the wait would exceed the test's timeout.
-describe.skipIf(!works)('a program', { tags: ['deep'] }, () => {
+describe.skipIf(!isSupported)('a program', { tags: ['deep'] }, () => {
   test.each(['netns', 'proxies'])('SIGTERM during start-up stops a program at once, on %s', async (host) => {
     const harness = runScript(
       'touch "$3/started"; exec sleep 3600',
@@ -104,9 +104,9 @@ describe.skipIf(!works)('a program', { tags: ['deep'] }, () => {
       `touch ${file} && readlink /proc/self/ns/ipc >"$3/ipc"; ${SERVER_COMMAND}`,
       {},
     );
-    const ours = readlinkSync('/proc/self/ns/ipc');
+    const ownNamespace = readlinkSync('/proc/self/ns/ipc');
     expect(readFileSync(join(folder, 'ipc'), 'utf8'), all).toMatch(/^ipc:/);
-    expect(readFileSync(join(folder, 'ipc'), 'utf8').trim()).not.toBe(ours);
+    expect(readFileSync(join(folder, 'ipc'), 'utf8').trim()).not.toBe(ownNamespace);
     expect(existsSync(file)).toBe(false);
   });
 

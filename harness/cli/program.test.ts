@@ -11,7 +11,7 @@ import { afterEach, beforeEach, describe, expect, test, vi } from 'vitest';
 import { trySandbox } from '../hosts/sandbox/support.ts';
 
 const cliPath = fileURLToPath(new URL('../../dist/harness/cli/main.js', import.meta.url));
-const { works } = await trySandbox();
+const { isSupported } = await trySandbox();
 
 let folder: string;
 beforeEach(async () => {
@@ -27,7 +27,7 @@ const run = (...args: string[]) =>
     env: { NO_COLOR: '1' },
   });
 
-describe.skipIf(!works)('a server in Python', () => {
+describe.skipIf(!isSupported)('a server in Python', () => {
   test('the Python example server is valid, and its seeded bug is found', { tags: ['deep'] }, async () => {
     const valid = await run('plan.yaml', '--time', '5s', '--set', 'require.okOps=20');
     expect(valid.stdout, valid.stderr).toContain('VALID, as expected');
@@ -79,16 +79,16 @@ describe.skipIf(!works)('a server in Python', () => {
     async () => {
       const refused =
         'echo 0 >/proc/sys/user/max_user_namespaces; exec setpriv --bounding-set=-all --inh-caps=-all "$@"';
-      const there = (...args: string[]) =>
+      const runUnshared = (...args: string[]) =>
         execa('unshare', ['--map-root-user', 'sh', '-c', refused, 'sh', process.execPath, cliPath, ...args], {
           cwd: join(folder, 'mine'),
           reject: false,
           env: { NO_COLOR: '1' },
         });
-      const valid = await there('run', 'plan.yaml', '--time', '8s', '--set', 'require.okOps=20');
+      const valid = await runUnshared('run', 'plan.yaml', '--time', '8s', '--set', 'require.okOps=20');
       expect(valid.stdout, valid.stderr).toContain('3 nodes on host proxies');
       expect(valid.stdout).toContain('VALID, as expected');
-      const disk = await there(
+      const disk = await runUnshared(
         'validate',
         'plan.yaml',
         '--set',
@@ -99,7 +99,7 @@ describe.skipIf(!works)('a server in Python', () => {
     },
   );
 
-  test('a server that cannot start reports why', { tags: ['deep'] }, async () => {
+  test('a run whose server cannot start reports the reason', { tags: ['deep'] }, async () => {
     const failed = await run('plan.yaml', '--set', 'system.command=python3 server.py --nonsense');
     expect(failed.exitCode).toBe(254);
     expect(failed.stderr).toMatch(/n\d failed to start: it exited with code 2: server.py: error: /);

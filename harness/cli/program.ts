@@ -88,9 +88,9 @@ async function commandsNamed(word: string | undefined): Promise<readonly Command
 
 /** Returns the commands that must be registered to parse these arguments. */
 async function commandsFor([first = '', second = '']: readonly string[]): Promise<readonly Command[]> {
-  const asked = first === 'help' ? second : first;
-  if (Object.hasOwn(COMMANDS, asked)) return [await COMMANDS[asked]!(loadInterpretationNames)];
-  return ['-V', '--version'].includes(asked) ? [] : commandStubs(); // help and suggestions list every command
+  const commandName = first === 'help' ? second : first;
+  if (Object.hasOwn(COMMANDS, commandName)) return [await COMMANDS[commandName]!(loadInterpretationNames)];
+  return ['-V', '--version'].includes(commandName) ? [] : commandStubs(); // help and suggestions list every command
 }
 
 /** Parses the command line, runs the command and sets the exit code. Rejects on an internal error. */

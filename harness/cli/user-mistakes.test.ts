@@ -3,9 +3,9 @@ import { describe, expect, test } from 'vitest';
 import { trySandbox } from '../hosts/sandbox/support.ts';
 import { smallStore } from './testing/small-store.ts';
 
-const { works } = await trySandbox();
+const { isSupported } = await trySandbox();
 
-describe.skipIf(!works)('a run ends with exit code 254', { tags: ['deep'] }, () => {
+describe.skipIf(!isSupported)('a run ends with exit code 254', { tags: ['deep'] }, () => {
   test.each([
     [
       'throws in a timer',

@@ -38,9 +38,9 @@ const REFUSAL_REASONS: { readonly [key: string]: string } = {
 };
 
 export interface ClassifiedKeys {
-  readonly ignored: readonly string[];
+  readonly ignoredKeys: readonly string[];
   /** Each entry names a key, and the reason if there is a specific one. */
-  readonly refused: readonly string[];
+  readonly refusedKeys: readonly string[];
 }
 
 export function classifyKeys(service: ServiceModel): ClassifiedKeys {
@@ -57,13 +57,13 @@ export function classifyKeys(service: ServiceModel): ClassifiedKeys {
   const sysctls = Object.keys(service.sysctls).filter((name) => !isNodeSysctl(name));
   const hasIpv6 = Object.values(service.networks).some((network) => network?.['ipv6_address'] !== undefined);
   return {
-    ignored: [
+    ignoredKeys: [
       ...keys.filter((key) => isIgnored(key) && !isDefault(key)),
       ...deploy.map(([key]) => `deploy.${key}`),
       ...sysctls.filter((name) => IPC_SYSCTL.test(name)),
       ...(hasIpv6 ? ['ipv6_address'] : []),
     ],
-    refused: [
+    refusedKeys: [
       ...keys
         .filter((key) => !SUPPORTED_KEYS.has(key) && !DESCRIPTIVE_KEYS.has(key) && !isIgnored(key))
         .map((key) => `\`${key}\`${Object.hasOwn(REFUSAL_REASONS, key) ? ` (${REFUSAL_REASONS[key]})` : ''}`),

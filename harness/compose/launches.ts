@@ -121,16 +121,16 @@ export function identitiesOf(
     throw new SetupError(`service ${name} has an \`ipv4_address\`, so it cannot have ${nodes.length} nodes`);
   const { hostname, domainname, container_name, networks } = model;
   return nodes.map((node, index) => {
-    const own = [
+    const ownNames = [
       name,
       container_name ?? `${project.name}-${name}-${index + 1}`,
       ...(hostname === undefined ? [] : [hostname, ...(domainname ? [`${hostname}.${domainname}`] : [])]),
       ...Object.values(networks).flatMap((network) => network?.aliases ?? []),
     ];
     const qualified = Object.keys(networks).flatMap((network) =>
-      own.slice(0, 2).map((alias) => `${alias}.${project.networks[network]}`),
+      ownNames.slice(0, 2).map((alias) => `${alias}.${project.networks[network]}`),
     );
-    return [node, { address, aliases: [...new Set([...own, ...qualified])] }];
+    return [node, { address, aliases: [...new Set([...ownNames, ...qualified])] }];
   });
 }
 
@@ -181,10 +181,12 @@ function millisecondsOf(duration: string): number {
 }
 
 /** Accepts `SIGTERM`, `TERM` and `15`. */
-function signalOf(given: string | undefined): StopSignal | undefined {
-  if (!given) return undefined;
-  const name = `SIG${given.toUpperCase().replace(/^SIG/, '')}`;
-  const found = Object.entries(constants.signals).find(([known, n]) => known === name || n === Number(given));
-  if (found === undefined) throw new SetupError(`the stop signal ${given} is not supported`);
+function signalOf(signalText: string | undefined): StopSignal | undefined {
+  if (!signalText) return undefined;
+  const name = `SIG${signalText.toUpperCase().replace(/^SIG/, '')}`;
+  const found = Object.entries(constants.signals).find(
+    ([signalName, n]) => signalName === name || n === Number(signalText),
+  );
+  if (found === undefined) throw new SetupError(`the stop signal ${signalText} is not supported`);
   return found[0] as StopSignal;
 }

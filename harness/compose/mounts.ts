@@ -40,22 +40,22 @@ function isProvided({ type, source = '', target }: ServiceModel['volumes'][numbe
   return type === 'bind' && /^\/dev\/(u?random|shm)$/.test(source) && /^\/dev\/(u?random|shm)$/.test(target);
 }
 
-function volumeOf(given: ServiceModel['volumes'][number], { volumes }: Model): MountOrProblem {
-  const { type, source, target, read_only: isReadOnly = false, tmpfs = {} } = given;
+function volumeOf(volumeSpec: ServiceModel['volumes'][number], { volumes }: Model): MountOrProblem {
+  const { type, source, target, read_only: isReadOnly = false, tmpfs = {} } = volumeSpec;
   if (type === 'bind') return bindOf(source ?? '', target, isReadOnly);
   if (type === 'tmpfs') {
     const size = tmpfs.size === undefined ? [] : [`size=${tmpfs.size}`];
     return { type, target, options: [...size, ...(tmpfs.mode ? [`mode=${tmpfs.mode.toString(8)}`] : [])] };
   }
   if (type !== 'volume') return `a volume of \`type: ${type}\``;
-  if (given.volume?.subpath !== undefined) return `\`subpath\` of volume ${source}`;
+  if (volumeSpec.volume?.subpath !== undefined) return `\`subpath\` of volume ${source}`;
   const declared = source === undefined ? undefined : volumes[source];
   const { device, o = '', type: fileSystem } = declared?.driver_opts ?? {};
   if (device !== undefined && o.split(',').includes('bind')) return bindOf(device, target, isReadOnly);
   if (fileSystem === 'tmpfs') return { type: 'tmpfs', target, options: o === '' ? [] : o.split(',') };
   if (device !== undefined || (declared?.driver ?? 'local') !== 'local')
     return `the \`driver\` of volume ${source}`;
-  return { type, target, name: source, isReadOnly, startsEmpty: given.volume?.nocopy === true };
+  return { type, target, name: source, isReadOnly, startsEmpty: volumeSpec.volume?.nocopy === true };
 }
 
 function bindOf(path: string, target: string, isReadOnly: boolean): MountOrProblem {
@@ -77,14 +77,14 @@ function fileOf(
   variables: VariableValues,
 ): MountOrProblem {
   const { file, content, environment } = model[section][name] ?? {};
-  const what = `\`${section}: ${name}\``;
+  const label = `\`${section}: ${name}\``;
   if (file !== undefined)
     return statSync(file, { throwIfNoEntry: false }) === undefined
-      ? `${what} (${file} does not exist)`
+      ? `${label} (${file} does not exist)`
       : bindOf(file, target, true);
   const text = content ?? (environment === undefined ? undefined : variables[environment]);
   if (text !== undefined) return { type: 'text', target, text };
   return environment === undefined
-    ? `the \`external\` entry ${what}`
-    : `${what} (set the variable ${environment} in the environment or in .env)`;
+    ? `the \`external\` entry ${label}`
+    : `${label} (set the variable ${environment} in the environment or in .env)`;
 }

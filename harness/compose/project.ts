@@ -26,7 +26,7 @@ export interface Service {
   readonly isAwaited: boolean;
   readonly mounts: readonly Mount[];
   /** The settings that keep the service from running. */
-  readonly refused: readonly string[];
+  readonly refusedSettings: readonly string[];
   readonly model: ServiceModel;
 }
 
@@ -84,10 +84,12 @@ export function projectFromConfig(config: unknown, variables: VariableValues = {
 
 /** Describes the refused keys of the services, as in "service db: `privileged`". */
 export function describeRefusedKeys(services: readonly Service[]): string {
-  const refusing = services.filter(({ refused }) => refused.length > 0);
-  const reasons = new Set(refusing.map(({ refused }) => refused.join(', ')));
+  const refusing = services.filter(({ refusedSettings }) => refusedSettings.length > 0);
+  const reasons = new Set(refusing.map(({ refusedSettings }) => refusedSettings.join(', ')));
   const lines = [...reasons].map((reason) => {
-    const names = refusing.filter(({ refused }) => refused.join(', ') === reason).map(({ name }) => name);
+    const names = refusing
+      .filter(({ refusedSettings }) => refusedSettings.join(', ') === reason)
+      .map(({ name }) => name);
     return `${names.length === 1 ? 'service' : 'services'} ${names.join(', ')}: ${reason}`;
   });
   return lines.join('; ');
@@ -121,7 +123,7 @@ function translateModel(model: Model, variables: VariableValues): Project {
     .filter(([, service]) => replicasOf(service) > 0)
     .map(([name, service]) => serviceOf(name, service, model, variables));
   const networks = new Set(services.flatMap((service) => Object.keys(service.model.networks)));
-  const ignored = [...new Set(services.flatMap((service) => classifyKeys(service.model).ignored))].sort();
+  const ignored = [...new Set(services.flatMap((service) => classifyKeys(service.model).ignoredKeys))].sort();
   if (networks.size > 1) ignored.push('the separation of networks');
   const volumes = services.flatMap((service) => service.model.volumes.flatMap(({ source }) => source ?? []));
   const external = [...new Set(volumes)].filter((name) => model.volumes[name]?.external);
@@ -136,23 +138,23 @@ function translateModel(model: Model, variables: VariableValues): Project {
   };
 }
 
-function serviceOf(name: string, given: ServiceModel, model: Model, variables: VariableValues): Service {
-  const mounts = mountsOf(given, model, variables);
+function serviceOf(name: string, givenModel: ServiceModel, model: Model, variables: VariableValues): Service {
+  const mounts = mountsOf(givenModel, model, variables);
   return {
     name,
     kind: kindOf(name),
-    image: given.image ?? `${model.name}-${name}`,
-    replicas: replicasOf(given),
+    image: givenModel.image ?? `${model.name}-${name}`,
+    replicas: replicasOf(givenModel),
     isAwaited: Object.values(model.services).some(
       (other) => other.depends_on[name]?.condition === 'service_completed_successfully',
     ),
     mounts: mounts.filter((mount) => typeof mount !== 'string'),
-    refused: [
-      ...classifyKeys(given).refused,
-      ...(addressesOf(given).length > 1 ? ['more than one `ipv4_address`'] : []),
+    refusedSettings: [
+      ...classifyKeys(givenModel).refusedKeys,
+      ...(addressesOf(givenModel).length > 1 ? ['more than one `ipv4_address`'] : []),
       ...mounts.filter((mount) => typeof mount === 'string'),
     ],
-    model: given,
+    model: givenModel,
   };
 }
 

@@ -71,13 +71,13 @@ export function commandWordsOf(service: Service): readonly string[] {
 
 /** Returns the command, the variables' values, and the mounted scripts and configuration files that the service uses. */
 export function textOf(service: Service): string {
-  const named = commandWordsOf(service).flatMap((word) => mountedText(service, word) ?? []);
+  const mountedTexts = commandWordsOf(service).flatMap((word) => mountedText(service, word) ?? []);
   const scripts = readMountedFiles(service, (target) => target.startsWith('/docker-entrypoint-initdb.d'));
   const values = Object.values(service.model.environment);
   return [
     commandWordsOf(service).join(' '),
     ...values,
-    ...named,
+    ...mountedTexts,
     ...scripts,
     ...readConfigFiles(service),
   ].join('\n');
@@ -86,8 +86,8 @@ export function textOf(service: Service): string {
 /** Returns the configuration files that the command names or, if it names none, those that are mounted. */
 function readConfigFiles(service: Service): readonly string[] {
   const paths = commandWordsOf(service).map((word) => word.replace(/^--?[\w.-]+=/, ''));
-  const named = [...new Set(paths.filter((path) => CONFIG_FILE_NAME.test(path)))];
-  const texts = named.flatMap((path) => mountedText(service, path) ?? []);
+  const configPaths = [...new Set(paths.filter((path) => CONFIG_FILE_NAME.test(path)))];
+  const texts = configPaths.flatMap((path) => mountedText(service, path) ?? []);
   if (texts.length > 0) return texts;
   // The official images of Redis read no file unless the command names it.
   const isUnread = (target: string): boolean =>
@@ -133,7 +133,7 @@ function shellWords(script: string, service: Service): readonly string[] {
   return (script.replaceAll('\\\n', ' ').match(SHELL_WORD) ?? []).map((word) =>
     word.replaceAll(
       /'([^']*)'|"((?:[^"\\]|\\.)*)"|((?:[^"'\\]|\\.)+)/gs,
-      (_, literal?: string, quoted?: string, bare?: string) => literal ?? expand(quoted ?? bare!),
+      (_, literal?: string, quoted?: string, unquoted?: string) => literal ?? expand(quoted ?? unquoted!),
     ),
   );
 }

@@ -15,15 +15,15 @@ export const CODE_FILES = {
 } as const;
 
 /** Writes `CODE_FILES` to a folder in `parent()`. Returns undefined, and writes nothing, if no code was recorded. */
-export function saveCode(reached: ReachedCode, parent: () => string): CodeReport | undefined {
-  const binaries = [...reached.binaries.values()]
+export function saveCode(reachedCode: ReachedCode, parent: () => string): CodeReport | undefined {
+  const binaries = [...reachedCode.binaries.values()]
     .filter(({ blocks }) => blocks.size > 0)
     .flatMap((binary) => coveredBinary(binary) ?? [])
     .filter(({ functions }) => functions.some(({ isEntered }) => isEntered));
   if (binaries.length === 0) return undefined;
   const [folder, lcov] = [join(parent(), 'coverage'), formatLcov(binaries)];
   makeFolder(folder);
-  replaceFile(join(folder, CODE_FILES.blocks), `${JSON.stringify(reached.toSavedCode())}\n`);
+  replaceFile(join(folder, CODE_FILES.blocks), `${JSON.stringify(reachedCode.toSavedCode())}\n`);
   replaceFile(join(folder, CODE_FILES.neverEntered), neverEnteredText(binaries));
   if (lcov !== undefined) replaceFile(join(folder, CODE_FILES.lcov), lcov);
   return { ...codeSummary(binaries), folder, hasLcov: lcov !== undefined };
@@ -34,14 +34,14 @@ export function saveCode(reached: ReachedCode, parent: () => string): CodeReport
  * because the rest would list functions as never entered that it has entered.
  */
 export function saveMergedCode(shards: readonly CodeReport[], parent: () => string): CodeReport | undefined {
-  const reached = new ReachedCode();
+  const reachedCode = new ReachedCode();
   try {
     for (const { folder } of shards) {
       const file = join(folder, CODE_FILES.blocks);
       if (!isSafeFile(folder, file)) return undefined;
-      reached.add(savedCodeSchema.parse(JSON.parse(readFileSync(file, 'utf8'))));
+      reachedCode.add(savedCodeSchema.parse(JSON.parse(readFileSync(file, 'utf8'))));
     }
-    return saveCode(reached, parent);
+    return saveCode(reachedCode, parent);
   } catch (error) {
     // A failure to write is not the shards' fault.
     if (error instanceof Error && 'syscall' in error) throw error;

@@ -78,9 +78,9 @@ function functionsByPackage(binaries: readonly CoveredBinary[]): Map<string, Cov
   for (const { path, functions } of binaries) {
     for (const func of functions) {
       const [name, key] = [func.package ?? basename(path), func.name ?? func];
-      const known = packages.get(name) ?? new Map<unknown, CoveredFunction>();
-      packages.set(name, known);
-      if (rank(func) > rank(known.get(key))) known.set(key, func);
+      const packageFunctions = packages.get(name) ?? new Map<unknown, CoveredFunction>();
+      packages.set(name, packageFunctions);
+      if (rank(func) > rank(packageFunctions.get(key))) packageFunctions.set(key, func);
     }
   }
   return new Map([...packages].map(([name, functions]) => [name, [...functions.values()]]));

@@ -25,9 +25,9 @@ async function runWithCoverage(
 }
 
 async function reportOf(cwd: string, argv: readonly string[], folder = 'report'): Promise<CodeReport> {
-  const reached = new ReachedCode();
-  reached.add(await runWithCoverage(cwd, argv, reached.nextCoverageOptions()));
-  return saveCode(reached, () => join(cwd, folder))!;
+  const reachedCode = new ReachedCode();
+  reachedCode.add(await runWithCoverage(cwd, argv, reachedCode.nextCoverageOptions()));
+  return saveCode(reachedCode, () => join(cwd, folder))!;
 }
 
 /** Returns the comments of the lines of `paths.c` that have run. */
@@ -38,13 +38,13 @@ function marksOf(cwd: string, { folder }: CodeReport): string[] {
 }
 
 test("a campaign's code coverage stops recording a basic block after its first hit, and a function after many seeds enter it", () => {
-  const reached = new ReachedCode();
+  const reachedCode = new ReachedCode();
   const functions = [{ address: 10, time: 0, isOwn: true }];
   const run = [{ id: 'a', path: '/a', blocks: [30, 10, 20], times: [0, 0, 0], functions }];
-  expect([reached.add(run), reached.add(run)]).toEqual([3, 0]);
-  expect(reached.nextCoverageOptions().skipped).toEqual({ a: [20, 30] });
-  for (let seed = 0; seed < MAX_SEEDS_PER_FUNCTION; seed++) reached.add(run);
-  expect([reached.seedsOf('a', 10), reached.nextCoverageOptions().skipped]).toEqual([
+  expect([reachedCode.add(run), reachedCode.add(run)]).toEqual([3, 0]);
+  expect(reachedCode.nextCoverageOptions().skipped).toEqual({ a: [20, 30] });
+  for (let seed = 0; seed < MAX_SEEDS_PER_FUNCTION; seed++) reachedCode.add(run);
+  expect([reachedCode.seedsOf('a', 10), reachedCode.nextCoverageOptions().skipped]).toEqual([
     MAX_SEEDS_PER_FUNCTION,
     { a: [10, 20, 30] },
   ]);
@@ -69,11 +69,11 @@ describe.runIf(canRun)('coverage', { tags: ['deep'] }, () => {
 
   test("a run's code coverage records only the basic blocks that earlier runs have not reached", async () => {
     const cwd = await buildFixtures('cc -O2 -s -o paths paths.c');
-    const reached = new ReachedCode();
+    const reachedCode = new ReachedCode();
     const gains: (readonly [recorded: number, gained: number])[] = [];
     for (const argument of ['help', 'help', 'index']) {
-      const run = await runWithCoverage(cwd, ['./paths', argument], reached.nextCoverageOptions());
-      gains.push([run[0]!.blocks.length - run[0]!.functions.length, reached.add(run)]);
+      const run = await runWithCoverage(cwd, ['./paths', argument], reachedCode.nextCoverageOptions());
+      gains.push([run[0]!.blocks.length - run[0]!.functions.length, reachedCode.add(run)]);
     }
     const [, repeated, [recorded, gained] = [0, 0]] = gains;
     expect([repeated, recorded]).toEqual([[0, 0], gained]);

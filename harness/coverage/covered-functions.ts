@@ -61,9 +61,9 @@ export function coveredBinary({ path, map, blocks }: ReachedBinary): CoveredBina
 
 function firstLinesOf({ lines = [] }: MappedFunction): number[] {
   const [file, first = 0] = lines[0] ?? [];
-  const own = new Set<number>();
+  const ownLines = new Set<number>();
   for (const pairs of lines)
     for (let at = 0; at < pairs.length; at += 2)
-      if (pairs[at] === file && pairs[at + 1]! >= first) own.add(pairs[at + 1]!);
-  return [...own].sort((one, other) => one - other).slice(0, INLINE_MATCH_LINE_COUNT);
+      if (pairs[at] === file && pairs[at + 1]! >= first) ownLines.add(pairs[at + 1]!);
+  return [...ownLines].sort((one, other) => one - other).slice(0, INLINE_MATCH_LINE_COUNT);
 }

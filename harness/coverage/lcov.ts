@@ -6,10 +6,11 @@ export function formatLcov(binaries: readonly CoveredBinary[]): string | undefin
   const lines: CoveredLines = new Map();
   const functions = new Map<string, Map<string, CoveredFunction>>();
   for (const binary of binaries) {
-    for (const [file, own] of binary.lines) {
+    for (const [file, fileLines] of binary.lines) {
       const merged = lines.get(file);
-      if (merged === undefined) lines.set(file, new Map(own));
-      else for (const [line, isReached] of own) merged.set(line, isReached || merged.get(line) === true);
+      if (merged === undefined) lines.set(file, new Map(fileLines));
+      else
+        for (const [line, isReached] of fileLines) merged.set(line, isReached || merged.get(line) === true);
     }
     for (const func of binary.functions) {
       if (func.position === undefined || func.name === undefined) continue;

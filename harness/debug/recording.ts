@@ -30,15 +30,15 @@ interface RecordingLocation {
   readonly folder: string;
   readonly summary: TracerSummary;
   /** The folder that holds the replays. */
-  readonly out: string;
+  readonly resultsFolder: string;
 }
 
 export function planRecording(plan: Plan, place: RecordingLocation): Recording {
-  const { folder, out } = place;
+  const { folder, resultsFolder } = place;
   const quiet = { isLatest: false, onEvent: () => undefined, reproduce: () => [] };
   return recordingOf(place, nodeNames(plan), (usesOwnVariables) => async (tools, signal, use) => {
     const { path } = (
-      await recordPlan(plan, { ...quiet, out, signal, tools, recording: folder, usesOwnVariables })
+      await recordPlan(plan, { ...quiet, resultsFolder, signal, tools, recording: folder, usesOwnVariables })
     ).folder;
     try {
       return await use(path);
@@ -54,7 +54,7 @@ export function commandRecording(
   seedFolder: string,
   place: RecordingLocation,
 ): Recording {
-  const { folder, summary, out } = place;
+  const { folder, summary, resultsFolder } = place;
   // The recording has no holds if the program noticed them.
   const holds: HoldOptions | undefined =
     summary.holds &&
@@ -65,7 +65,12 @@ export function commandRecording(
     { ...place, surroundings: seedFolder },
     undefined,
     (usesOwnVariables) => (tools, signal, use) => {
-      const runs = tracedRuns(settings, { parent: out, cwd, recording: seedFolder, usesOwnVariables });
+      const runs = tracedRuns(settings, {
+        parent: resultsFolder,
+        cwd,
+        recording: seedFolder,
+        usesOwnVariables,
+      });
       const located = holds && { ...holds, locates: tools.timeline !== undefined };
       return runs
         .runWith(argv, seed, located, signal, (run) => use(run.folder), { tools })

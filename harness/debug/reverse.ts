@@ -6,7 +6,7 @@ import {
   END_POSITION,
   MAX_HITS,
   type TrapHit,
-  type Move,
+  type ThreadMove,
   type Position,
   type DebugReport,
   type StopReport,
@@ -53,13 +53,13 @@ export class ReverseExecutor {
 
   toPreviousHit(traps: Traps): Promise<ReverseStop> {
     return this.#interruptibly(async () => {
-      const { hits, ...known } = await this.#hitsBefore(traps);
+      const { hits, ...knownHits } = await this.#hitsBefore(traps);
       const hit = hits.at(-1);
-      if (hit === undefined) return this.#toStart();
+      if (hit === undefined) return this.#goToStart();
       // A debugger that runs backwards expects to stop before the access, where the memory has its old value.
       if (hit.watch !== undefined)
-        return { ...(await this.#goBefore(hit.position)), reason: 'watch', watch: hit.watch };
-      this.#knownHits = { ...known, stop: await this.#goTo(hit.position), hits: hits.slice(0, -1) };
+        return { ...(await this.#goToInstructionBefore(hit.position)), reason: 'watch', watch: hit.watch };
+      this.#knownHits = { ...knownHits, stop: await this.#goTo(hit.position), hits: hits.slice(0, -1) };
       return { reason: 'breakpoint' };
     });
   }
@@ -69,16 +69,20 @@ export class ReverseExecutor {
       const { stop } = this.#session;
       const isCurrent = tid === stop.tid && stop.position.step !== END_POSITION.step;
       const position = isCurrent ? stop.position : { ...stop.position, moves: [] };
-      const result = await this.#goBefore(position, await this.#previousTimeSliceOf(tid));
+      const result = await this.#goToInstructionBefore(position, await this.#previousTimeSliceOf(tid));
       if (result.reason === 'too far' || this.#session.stop === stop) await this.#goTo(stop.position);
       return result;
     });
   }
 
   async #hitsBefore(traps: Traps): Promise<KnownHits> {
-    const [{ stop }, known, key] = [this.#session, this.#knownHits, JSON.stringify(traps)];
-    if (known?.stop === stop && known.traps === key && (known.isComplete || known.hits.length > 0))
-      return known;
+    const [{ stop }, knownHits, key] = [this.#session, this.#knownHits, JSON.stringify(traps)];
+    if (
+      knownHits?.stop === stop &&
+      knownHits.traps === key &&
+      (knownHits.isComplete || knownHits.hits.length > 0)
+    )
+      return knownHits;
     const isEmpty = traps.breakpoints.length + traps.watches.length === 0;
     const { hits } = isEmpty
       ? { hits: [] }
@@ -87,22 +91,22 @@ export class ReverseExecutor {
   }
 
   /** Goes to the instruction before `position`. `previous` is the thread's stretch before that of the position. */
-  async #goBefore(position: Position, previous?: Stretch): Promise<ReverseStop> {
+  async #goToInstructionBefore(position: Position, previous?: Stretch): Promise<ReverseStop> {
     const last = position.moves.at(-1);
     const base = last === undefined ? previous && { ...previous, moves: [] } : oneEventEarlier(position);
     if (base === undefined) return { reason: 'start' };
     if (last?.kind === 'instruction') return this.#goTo(base).then(() => ({ reason: 'instruction' }));
-    const counted: Move =
+    const move: ThreadMove =
       last === undefined ? { kind: 'instruction', count: MAX_INSTRUCTIONS } : { ...last, count: 1 };
-    const report = await this.#search({ ...base, moves: [...base.moves, counted] }, { counts: true });
+    const report = await this.#search({ ...base, moves: [...base.moves, move] }, { counts: true });
     if (report.kind === 'ended' || (report.kind === 'stop' && last === undefined))
       return { reason: 'too far' };
     if (report.instructions > 0)
-      return this.#goBefore({
+      return this.#goToInstructionBefore({
         ...base,
         moves: [...base.moves, { kind: 'instruction', count: report.instructions }],
       });
-    return this.#goBefore(
+    return this.#goToInstructionBefore(
       base,
       report.kind === 'missed' ? report.previous : await this.#previousTimeSliceOf(report.tid),
     );
@@ -112,7 +116,7 @@ export class ReverseExecutor {
     return (await this.#session.replay.query('threads')).find((thread) => thread.tid === tid)?.previous;
   }
 
-  async #toStart(): Promise<ReverseStop> {
+  async #goToStart(): Promise<ReverseStop> {
     this.#session.applyReport(await this.#session.restart({ kind: 'seek', moment: START_MOMENT }));
     return { reason: 'start' };
   }
@@ -123,10 +127,10 @@ export class ReverseExecutor {
 
   #search(
     position: Position,
-    how: { readonly traps: Traps } | { readonly counts: true },
+    searchOptions: { readonly traps: Traps } | { readonly counts: true },
   ): Promise<DebugReport> {
     if (this.#state === 'interrupted') throw new ReplayClosed('the search was interrupted');
-    return this.#session.restart({ kind: 'go to', position, ...how });
+    return this.#session.restart({ kind: 'go to', position, ...searchOptions });
   }
 
   async #interruptibly(search: () => Promise<ReverseStop>): Promise<ReverseStop> {

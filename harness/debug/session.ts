@@ -4,7 +4,7 @@ import {
   END_POSITION,
   type Moment,
   type DebugCommand,
-  type SeenProgram,
+  type ObservedProgram,
   type DebugReport,
   type ResumeCommand,
   type StopReport,
@@ -23,7 +23,7 @@ export const END_MOMENT: Moment = { step: END_POSITION.step };
 
 export class Session {
   readonly recording: Recording;
-  /** Where the run stands. Set by `open`. */
+  /** Where the run stands. Set by `openAt`. */
   stop!: StopReport;
   /** Set once the run has ended. */
   end: TracerEnd | undefined;
@@ -49,7 +49,7 @@ export class Session {
   }
 
   /** Runs to the first point from `moment` on at which the program runs, or else to its last. Rejects if it never runs. */
-  async open(moment: Moment): Promise<void> {
+  async openAt(moment: Moment): Promise<void> {
     let report = await this.restart({ kind: 'seek', moment });
     // No program runs at that moment, so the whole run shows which one matters.
     const isEarly = report.kind === 'missed';
@@ -57,7 +57,7 @@ export class Session {
     if (report.kind === 'ended') {
       const { executable, last } = this.#chooseProgram(report.programs, report.end);
       this.#target = { ...this.#target, program: executable };
-      if (isEarly) return this.open(moment);
+      if (isEarly) return this.openAt(moment);
       report = await this.restart({ kind: 'go to', position: last });
     }
     this.applyReport(report);
@@ -100,12 +100,12 @@ export class Session {
     await this.#replay?.close();
   }
 
-  #chooseProgram(programs: readonly SeenProgram[], end: TracerEnd): SeenProgram {
+  #chooseProgram(programs: readonly ObservedProgram[], end: TracerEnd): ObservedProgram {
     const { node = 'the command', program } = this.#target;
     const [chosen] = programs
       .filter(
         ({ isDebugged }) =>
-          isDebugged || (program === undefined && !programs.some((each) => each.isDebugged)),
+          isDebugged || (program === undefined && !programs.some((candidate) => candidate.isDebugged)),
       )
       .sort(
         (a, b) =>

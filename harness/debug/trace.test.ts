@@ -37,11 +37,11 @@ test('the timeline of a simulation is in order of time, and is filtered by node,
   expect(isInOrder(all)).toBe(true);
 
   const [node] = all.find(({ kind, time }) => kind === 'log' && time >= 1e8)!.nodes;
-  const some = eventsIn(
+  const filteredEvents = eventsIn(
     (await trace('--json', '--node', node!, '--kind', 'op,log', '--time', '100ms..1.5')).stdout,
   );
-  expect(some.length).toBeGreaterThan(0);
-  expect(some).toEqual(
+  expect(filteredEvents.length).toBeGreaterThan(0);
+  expect(filteredEvents).toEqual(
     all.filter(
       ({ nodes, kind, time }) => nodes[0] === node && /op|log/.test(kind) && time >= 1e8 && time <= 15e8,
     ),

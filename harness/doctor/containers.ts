@@ -35,9 +35,9 @@ async function diagnoseSandbox(): Promise<Diagnostic> {
     };
   if (place.kind === 'none')
     return { name, state: 'poor', found: place.why, hint: 'unset FAULTLINE_SANDBOX' };
-  const { works, why } = await tryContainer(place.container);
-  const what = place.container.files === 'machine' ? "images and this machine's programs" : 'images';
-  if (works) return { name, state: 'ok', found: `${what} run in a container (${place.reason})` };
+  const { isSupported, why } = await tryContainer(place.container);
+  const supportText = place.container.files === 'machine' ? "images and this machine's programs" : 'images';
+  if (isSupported) return { name, state: 'ok', found: `${supportText} run in a container (${place.reason})` };
   return {
     name,
     state: 'poor',

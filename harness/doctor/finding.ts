@@ -23,14 +23,14 @@ export interface Section {
 /** Runs a check and converts a thrown error to a finding, which is `missing` if `needed` and otherwise `poor`. */
 export async function runDiagnostic(
   name: string,
-  look: DiagnosticCheck,
+  diagnosticCheck: DiagnosticCheck,
   needed: boolean,
 ): Promise<readonly Diagnostic[]> {
   try {
-    return await look();
+    return await diagnosticCheck();
   } catch (error) {
-    const why = error instanceof Error ? error.message.split('\n')[0]! : String(error);
-    const found = `could not be checked: ${why}`;
+    const reason = error instanceof Error ? error.message.split('\n')[0]! : String(error);
+    const found = `could not be checked: ${reason}`;
     const hint = 'please report it, with the output of "node --version" and "uname -a"';
     return [{ name, state: needed ? 'missing' : 'poor', found, hint, needed }];
   }

@@ -78,11 +78,11 @@ async function diagnoseHost(name: HostName): Promise<Omit<Diagnostic, 'name'>> {
 }
 
 async function tryHost(host: HostName, faults: readonly string[]): Promise<Omit<Diagnostic, 'name'>> {
-  const out = mkdtempSync(join(tmpdir(), 'faultline-doctor-'));
+  const resultsFolder = mkdtempSync(join(tmpdir(), 'faultline-doctor-'));
   const hint = `run a plan with --host ${host} to see the failure, and check its run folder`;
   const isForPrograms = runsPrograms(host);
   const trial = PLAN_BY_SYSTEM_KIND[definitions[host].runs] ?? '';
-  const ran = isForPrograms
+  const trialText = isForPrograms
     ? 'a test run of one program, with partitions and pauses,'
     : 'a test run of three nodes, with pauses and crashes,';
   // A fallback host for programs is optional, because programs can also use the more capable host `netns`.
@@ -92,7 +92,7 @@ async function tryHost(host: HostName, faults: readonly string[]): Promise<Omit<
     if ('problems' in loaded) return { state: 'missing', found: loaded.problems[0]!.message, needed };
     const begin = performance.now();
     const { verdict } = await runPlan(loaded.plan, {
-      out,
+      resultsFolder,
       signal: new AbortController().signal,
       onEvent: () => {},
       reproduce: () => [],
@@ -101,11 +101,11 @@ async function tryHost(host: HostName, faults: readonly string[]): Promise<Omit<
     if (verdict.verdict === 'valid') {
       return {
         state: 'ok',
-        found: `${ran} is valid after ${seconds} s; faults: ${faults.join(', ')}`,
+        found: `${trialText} is valid after ${seconds} s; faults: ${faults.join(', ')}`,
       };
     }
-    const wrong = verdict.checks.find((check) => check.verdict === verdict.verdict);
-    const found = `${ran} is ${verdict.verdict}: ${wrong?.checker}: ${wrong?.summary}`;
+    const failedCheck = verdict.checks.find((check) => check.verdict === verdict.verdict);
+    const found = `${trialText} is ${verdict.verdict}: ${failedCheck?.checker}: ${failedCheck?.summary}`;
     // An `unknown` verdict means that the host works but the machine is busy.
     if (verdict.verdict === 'unknown')
       return { state: 'poor', found, hint: 'try again when the machine is less busy' };
@@ -114,6 +114,6 @@ async function tryHost(host: HostName, faults: readonly string[]): Promise<Omit<
     const found = error instanceof Error ? error.message.split('\n')[0]! : String(error);
     return { state: 'missing', found, hint, needed };
   } finally {
-    rmSync(out, { recursive: true, force: true });
+    rmSync(resultsFolder, { recursive: true, force: true });
   }
 }

@@ -28,8 +28,8 @@ export async function machine(): Promise<readonly Diagnostic[]> {
 
 function diagnoseNodeVersion(): Diagnostic {
   const [major = 0, minor = 0] = process.versions.node.split('.').map(Number);
-  const since = ([a, b]: readonly [number, number]): boolean => major > a || (major === a && minor >= b);
-  if (!since(MIN_NODE_VERSION)) {
+  const isAtLeast = ([a, b]: readonly [number, number]): boolean => major > a || (major === a && minor >= b);
+  if (!isAtLeast(MIN_NODE_VERSION)) {
     const hint = 'install Node 20.19 or newer, e.g. from https://nodejs.org';
     return {
       name: 'Node',
@@ -39,7 +39,7 @@ function diagnoseNodeVersion(): Diagnostic {
       needed: true,
     };
   }
-  const types = since(TYPE_STRIPPING_VERSION)
+  const types = isAtLeast(TYPE_STRIPPING_VERSION)
     ? 'can load systems written in TypeScript'
     : 'systems must be JavaScript; TypeScript requires 22.18';
   return { name: 'Node', state: 'ok', found: `${process.versions.node}; ${types}` };
@@ -123,12 +123,12 @@ async function diagnoseOpenFileLimit(): Promise<Diagnostic> {
   const limit =
     readIfPresent('/proc/self/limits')?.match(/^Max open files\s+(\w+)/m)?.[1] ?? (await shellLimit());
   if (limit === undefined) return { name, state: 'note', found: 'the limit is not known' };
-  const few = Number(limit) < MIN_OPEN_FILES;
+  const isTooLow = Number(limit) < MIN_OPEN_FILES;
   return {
     name,
-    state: few ? 'poor' : 'ok',
+    state: isTooLow ? 'poor' : 'ok',
     found: `at most ${limit} per process`,
-    ...(few && { hint: 'run "ulimit -n 4096" in the shell first' }),
+    ...(isTooLow && { hint: 'run "ulimit -n 4096" in the shell first' }),
   };
 }
 

@@ -43,13 +43,13 @@ function diagnosePorts(): Diagnostic {
     const [low = 0, high = 0] = readFileSync('/proc/sys/net/ipv4/ip_local_port_range', 'utf8')
       .split(/\s+/)
       .map(Number);
-    const few = high - low < MIN_PORTS;
+    const isTooLow = high - low < MIN_PORTS;
     const hint = 'widen net.ipv4.ip_local_port_range';
     return {
       name,
-      state: few ? 'poor' : 'ok',
+      state: isTooLow ? 'poor' : 'ok',
       found: `${low} to ${high} for outgoing connections`,
-      ...(few && { hint }),
+      ...(isTooLow && { hint }),
     };
   } catch {
     return { name, state: 'note', found: 'the ephemeral port range is unknown' };
@@ -62,11 +62,11 @@ async function diagnoseNamespaces(): Promise<Diagnostic> {
   if (process.platform !== 'linux')
     return { name, state: 'note', found: 'only on Linux; host netns needs them' };
   const isRoot = process.getuid?.() === 0;
-  const made = await execa('unshare', isRoot ? ['-n', 'true'] : ['-rn', 'true'], { reject: false });
-  const can = made.exitCode === 0;
-  const by = isRoot ? 'as root' : 'as a user';
+  const commandResult = await execa('unshare', isRoot ? ['-n', 'true'] : ['-rn', 'true'], { reject: false });
+  const canUnshare = commandResult.exitCode === 0;
+  const userText = isRoot ? 'as root' : 'as a user';
   const tools = NETWORK_TOOLS.map((tool) => `${tool} ${isInPath(tool) ? 'is here' : 'is not'}`).join(', ');
-  const found = `${can ? `can be created ${by}` : `cannot be created ${by}`}; ${tools}`;
+  const found = `${canUnshare ? `can be created ${userText}` : `cannot be created ${userText}`}; ${tools}`;
   return { name, state: 'note', found };
 }
 

@@ -15,21 +15,27 @@ import type { Diagnostic } from './finding.ts';
 const SYNC_SAMPLES = 20;
 const TEST_BLOCK = Buffer.alloc(4096, 1);
 const SLOW_SYNC_MS = 20;
-const MIN_FREE_SPACE = 2 ** 30;
+const MIN_FREE_SPACE_BYTES = 2 ** 30;
 /** Linux `statfs` type numbers of the in-memory file systems tmpfs and ramfs. */
 const MEMORY_FILE_SYSTEMS = [0x01021994, 0x858458f6];
 
-/** Checks the directory `out`, or its nearest existing ancestor if `out` does not exist yet. */
-export async function diagnoseResultsFolder(out: string): Promise<readonly Diagnostic[]> {
-  const folder = nearestExistingFolder(resolve(out));
+/** Checks the directory `resultsFolder`, or its nearest existing ancestor if `resultsFolder` does not exist yet. */
+export async function diagnoseResultsFolder(resultsFolder: string): Promise<readonly Diagnostic[]> {
+  const folder = nearestExistingFolder(resolve(resultsFolder));
   const name = 'results';
   let scratch: string;
   try {
     scratch = mkdtempSync(join(folder, '.faultline-doctor-'));
   } catch (error) {
-    const why = error instanceof Error ? error.message : String(error);
+    const reason = error instanceof Error ? error.message : String(error);
     return [
-      { name, state: 'missing', found: why, hint: 'choose another directory with --out DIR', needed: true },
+      {
+        name,
+        state: 'missing',
+        found: reason,
+        hint: 'choose another directory with --out DIR',
+        needed: true,
+      },
     ];
   }
   try {
@@ -47,7 +53,7 @@ function diagnoseFreeSpace(folder: string): Diagnostic {
   const { bavail, bsize } = statfsSync(folder);
   const free = bavail * bsize;
   const found = `writable; ${(free / 2 ** 30).toFixed(1)} GiB free`;
-  if (free >= MIN_FREE_SPACE) return { name: 'results', state: 'ok', found };
+  if (free >= MIN_FREE_SPACE_BYTES) return { name: 'results', state: 'ok', found };
   return {
     name: 'results',
     state: 'poor',

@@ -42,8 +42,8 @@ export async function withLinearizableAnomalies<T extends CheckWithDetails>(
   return checks.map((one) => (one === check ? { ...one, anomalies } : one));
 }
 
-function firstAnomaly(all: LinearizableDetails, key: KeyDetails, ops: Op[]): Anomaly {
-  const details = { ...all, keys: [key] };
+function firstAnomaly(linearizableDetails: LinearizableDetails, key: KeyDetails, ops: Op[]): Anomaly {
+  const details = { ...linearizableDetails, keys: [key] };
   const explainer = Explainer.forFirstKey(details);
   for (const op of ops.sort((a, b) => a.index - b.index)) explainer?.push(op);
   return { kind: explainer?.finish().pattern ?? 'no order explains it', summary: resultSummary(details) };

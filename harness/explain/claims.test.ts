@@ -37,19 +37,19 @@ const MUTATING_FUNCTIONS = ['put', 'append', 'delete', 'cas'];
 const OVERWRITING_FUNCTIONS = ['put', 'delete', 'cas'];
 
 /**
- * Returns whether no other operation with one of these functions could have taken effect between the start of `since`
+ * Returns whether no other operation with one of these functions could have taken effect between the start of `sinceIndex`
  * and the end of `last`.
  */
 function isOnlyChange(
   change: number,
-  since: number,
+  sinceIndex: number,
   records: readonly Record[],
   last: Record,
   functions: readonly string[],
 ): boolean {
   return records
     .filter((one) => functions.includes(one.f) && mayHaveEffect(one) && one.op !== change)
-    .every(({ op, end }) => end < since || op > last.end);
+    .every(({ op, end }) => end < sinceIndex || op > last.end);
 }
 
 /** Returns whether the operation wrote or observed the value. */
@@ -85,17 +85,17 @@ function isWriteCountCorrect(
 }
 
 /**
- * Returns whether `value` was inserted at least `put` times and can have been removed at most `out` times (by default
+ * Returns whether `value` was inserted at least `put` times and can have been removed at most `removalsText` times (by default
  * never), which must be fewer.
  */
 function isValueRemaining(
   value: string,
   put: string,
-  out: string | undefined,
+  removalsText: string | undefined,
   records: readonly Record[],
   last: Record,
 ): boolean {
-  const most = out === undefined ? 0 : numberOf(out);
+  const maxRemovals = removalsText === undefined ? 0 : numberOf(removalsText);
   const takes = records.filter(
     (one) =>
       one.f === last.f &&
@@ -105,8 +105,8 @@ function isValueRemaining(
   );
   return (
     certainWritersOf(value, records, last).length >= numberOf(put) &&
-    takes.length <= most &&
-    most < numberOf(put)
+    takes.length <= maxRemovals &&
+    maxRemovals < numberOf(put)
   );
 }
 
@@ -128,14 +128,16 @@ const CLAIMS: readonly (readonly [RegExp, ClaimPredicate])[] = [
   ],
   [
     /^But (\S+), also written only once, must have been the current value within that period: (from the end|at some moment|during).*?\(op (\d+)\)(?:.*?\(op (\d+)\))?\./,
-    ([value, how, one, two = one], records, last, all) => {
+    ([value, phrase, one, two = one], records, last, all) => {
       if (isAboutSeveralRegisters(all)) return true;
       const [a, b] = [one, two].map((op) => records.find((record) => record.op === Number(op))!);
       const [, from, until] = /end of .*?\(op (\d+)\) to the beginning of .*?\(op (\d+)\)/.exec(all)!;
       const begin = records.find(({ op }) => op === Number(from))!.end;
-      const writes = writersOf(value!, records).filter((act) => mayHaveEffect(act) && act.op <= last.end);
+      const writes = writersOf(value!, records).filter(
+        (operation) => mayHaveEffect(operation) && operation.op <= last.end,
+      );
       const meet =
-        how === 'from the end'
+        phrase === 'from the end'
           ? a!.end < b!.op && a!.end < Number(until) && begin < b!.op
           : begin < a!.op && a!.op < b!.end && b!.end < Number(until);
       return writes.length === 1 && meet && touchesValue(value!, a!) && touchesValue(value!, b!);
@@ -152,21 +154,25 @@ const CLAIMS: readonly (readonly [RegExp, ClaimPredicate])[] = [
   [
     /^(\S+) was (?:written|added|appended|enqueued|pushed) only after this operation had completed, by .*\(op (\d+)\), invoked at (\S+) s/,
     ([value, late, time], records, last) => {
-      const act = opAt(late, records);
+      const operation = opAt(late, records);
       const isLate = writersOf(value!, records).every((one) => one === last || one.op > last.end);
-      return isLate && mayHaveEffect(act) && act.op > last.end && act.invoked === time;
+      return (
+        isLate && mayHaveEffect(operation) && operation.op > last.end && operation.invocationTime === time
+      );
     },
   ],
   [
     /^(The only|No|Every) .*\(op (\d+)\), was reported as `fail`/,
-    ([how, op], records, last, all) => {
-      const act = opAt(op, records);
-      if (act.type !== 'fail' || isAboutSeveralRegisters(all)) return act.type === 'fail';
-      const value = act.f === 'cas' ? (act.value as readonly Json[])[1] : act.value;
-      const others = writersOf(JSON.stringify(value), records).filter((one) => one !== act && one !== last);
-      return how === 'The only'
+    ([phrase, op], records, last, all) => {
+      const operation = opAt(op, records);
+      if (operation.type !== 'fail' || isAboutSeveralRegisters(all)) return operation.type === 'fail';
+      const value = operation.f === 'cas' ? (operation.value as readonly Json[])[1] : operation.value;
+      const others = writersOf(JSON.stringify(value), records).filter(
+        (one) => one !== operation && one !== last,
+      );
+      return phrase === 'The only'
         ? others.every((one) => !mayHaveEffect(one) && one.op > last.end)
-        : others.every((one) => one.op > last.end || (!mayHaveEffect(one) && one.op > act.op));
+        : others.every((one) => one.op > last.end || (!mayHaveEffect(one) && one.op > operation.op));
     },
   ],
   [
@@ -218,27 +224,29 @@ const CLAIMS: readonly (readonly [RegExp, ClaimPredicate])[] = [
   ],
   [
     /^(\S+) had been (?:enqueued|pushed) (?:at least (once|twice|\d+ times) )?(before|after) (\d+)(?:.*at most (once|twice|\d+ times))?/,
-    ([value, put = 'once', side, element, out], records, last) => {
-      const own = writersOf(element!, records).filter((one) => mayHaveEffect(one) && one.op < last.end);
-      const ahead = certainWritersOf(value!, records, last).filter((act) =>
-        own.every((one) => (side === 'before' ? act.end < one.op : one.end < act.op)),
+    ([value, put = 'once', side, element, removalsText], records, last) => {
+      const elementPuts = writersOf(element!, records).filter(
+        (one) => mayHaveEffect(one) && one.op < last.end,
       );
-      return ahead.length >= numberOf(put) && isValueRemaining(value!, put, out, records, last);
+      const putsAhead = certainWritersOf(value!, records, last).filter((operation) =>
+        elementPuts.every((one) => (side === 'before' ? operation.end < one.op : one.end < operation.op)),
+      );
+      return putsAhead.length >= numberOf(put) && isValueRemaining(value!, put, removalsText, records, last);
     },
   ],
   [
     /^(\S+) is smaller and was in the queue: (?:it had been enqueued at least (once|twice|\d+ times), .* at most (once|twice|\d+ times))?/,
-    ([value, put = 'once', out], records, last) =>
-      Number(value) < Number(last.result) && isValueRemaining(value!, put, out, records, last),
+    ([value, put = 'once', removalsText], records, last) =>
+      Number(value) < Number(last.result) && isValueRemaining(value!, put, removalsText, records, last),
   ],
   [
     /^(\S+) had been overwritten by .*? \(op (\d+)\)/,
     ([value, over], records, last) => {
-      const act = records.find(({ op }) => op === Number(over))!;
+      const operation = records.find(({ op }) => op === Number(over))!;
       const makers = writersOf(value!, records).filter(
         (one) => mayHaveEffect(one) && one.op < last.end && one !== last,
       );
-      return act.end < last.op && makers.every(({ end }) => end < act.op);
+      return operation.end < last.op && makers.every(({ end }) => end < operation.op);
     },
   ],
   [
@@ -289,31 +297,31 @@ const CLAIMS: readonly (readonly [RegExp, ClaimPredicate])[] = [
   [
     /^(?:The lock was held|Another process also got the lock): .*?\(op (\d+)\)(.*)/,
     ([holder, rest], records, last) => {
-      const act = records.find(({ op }) => op === Number(holder))!;
+      const operation = records.find(({ op }) => op === Number(holder))!;
       const isOwned = !rest!.includes('no release was in progress');
       const releases = records.filter(
-        (one) => one.f === 'release' && mayHaveEffect(one) && (!isOwned || one.process === act.process),
+        (one) => one.f === 'release' && mayHaveEffect(one) && (!isOwned || one.process === operation.process),
       );
       // The operations of one process never overlap.
       return (
-        act.type === 'ok' &&
-        act.end < last.end &&
-        releases.every(({ op, end }) => end < act.op || op > last.end || isOwned)
+        operation.type === 'ok' &&
+        operation.end < last.end &&
+        releases.every(({ op, end }) => end < operation.op || op > last.end || isOwned)
       );
     },
   ],
   [
     /^The counter could only have been (?:between )?(-?\d+)(?: and (-?\d+))?:/,
     ([low, high], records, last) => {
-      const by = ({ f, value }: Record): number =>
+      const deltaOf = ({ f, value }: Record): number =>
         f === 'inc' ? 1 : f === 'dec' ? -1 : f === 'add' ? Number(value) : 0;
       const sums = records
         .filter((one) => mayHaveEffect(one) && one.op < last.end)
         .reduce<readonly number[]>(
           (sums, one) =>
             one.end < last.op
-              ? sums.map((sum) => sum + by(one))
-              : [...sums, ...sums.map((sum) => sum + by(one))],
+              ? sums.map((sum) => sum + deltaOf(one))
+              : [...sums, ...sums.map((sum) => sum + deltaOf(one))],
           [0],
         );
       return Math.min(...sums) === Number(low) && Math.max(...sums) === Number(high ?? low);
@@ -328,7 +336,8 @@ const CLAIMS: readonly (readonly [RegExp, ClaimPredicate])[] = [
   ],
   [
     /^The collection was not empty: .*?, and (\S+) had (?:not been removed|been \w+ at least (once|twice|\d+ times) .* at most (once|twice|\d+ times))/,
-    ([value, put = 'once', out], records, last) => isValueRemaining(value!, put, out, records, last),
+    ([value, put = 'once', removalsText], records, last) =>
+      isValueRemaining(value!, put, removalsText, records, last),
   ],
 ];
 
@@ -337,20 +346,21 @@ const CLAIMS: readonly (readonly [RegExp, ClaimPredicate])[] = [
  * completion.
  */
 function citationsHold(sentence: string, records: readonly Record[]): boolean {
-  const acts = sentence.matchAll(/process (\d+)'s (\w+)(?:-and-set)?(?: of (\S+))? \(op (\d+)\)/g);
-  for (const [, process, f, value, op] of acts) {
-    const act = records.find((one) => one.op === Number(op));
-    if (act === undefined || String(act.process) !== process) return false;
-    if (f !== 'compare' && f !== 'transaction' && act.f !== f) return false;
-    if (value !== undefined && f !== 'compare' && JSON.stringify(act.value) !== value) return false;
+  const operations = sentence.matchAll(/process (\d+)'s (\w+)(?:-and-set)?(?: of (\S+))? \(op (\d+)\)/g);
+  for (const [, process, f, value, op] of operations) {
+    const operation = records.find((one) => one.op === Number(op));
+    if (operation === undefined || String(operation.process) !== process) return false;
+    if (f !== 'compare' && f !== 'transaction' && operation.f !== f) return false;
+    if (value !== undefined && f !== 'compare' && JSON.stringify(operation.value) !== value) return false;
   }
   for (const [, op, time] of sentence.matchAll(/\(op (\d+)\)(?: was|,) acknowledged at (\S+) s/g)) {
-    const act = records.find((one) => one.op === Number(op));
-    if (act?.type !== 'ok' || act.completed !== time) return false;
+    const operation = records.find((one) => one.op === Number(op));
+    if (operation?.type !== 'ok' || operation.completionTime !== time) return false;
   }
   for (const [, process, time, op] of sentence.matchAll(/process (\d+) at (\S+) s \(op (\d+)\)/g)) {
-    const act = records.find((one) => one.op === Number(op));
-    if (act === undefined || String(act.process) !== process || act.completed !== time) return false;
+    const operation = records.find((one) => one.op === Number(op));
+    if (operation === undefined || String(operation.process) !== process || operation.completionTime !== time)
+      return false;
   }
   return true;
 }
@@ -368,7 +378,7 @@ describe.each(Object.keys(models))('%s', (model) => {
       const records = recordsOf(ops);
       const all = found.sentences.join('\n');
       const last = records.find(({ op }) => op === Number(/\(op (\d+)\)\.$/.exec(found.sentences[0]!)![1]))!;
-      const wrong = found.sentences.filter((sentence) => {
+      const falseSentences = found.sentences.filter((sentence) => {
         const isTrue = CLAIMS.every(([claim, holds]) => {
           const match = claim.exec(sentence);
           return match === null || holds(match.slice(1), records, last, all, ops);
@@ -378,9 +388,14 @@ describe.each(Object.keys(models))('%s', (model) => {
       const aboutFaults = found.sentences.filter((sentence) =>
         /^(n\d(?! was stopped)|The same period)/.test(sentence),
       );
-      wrong.push(...unverifiedSentences(aboutFaults, FAULT_CLAIMS, { ops, revealed: last.end }));
-      if (wrong.length === 0) continue;
-      expect(wrong, `seed ${seed}\n${all}\n${ops.map((op) => JSON.stringify(op)).join('\n')}`).toEqual([]);
+      falseSentences.push(
+        ...unverifiedSentences(aboutFaults, FAULT_CLAIMS, { ops, violationIndex: last.end }),
+      );
+      if (falseSentences.length === 0) continue;
+      expect(
+        falseSentences,
+        `seed ${seed}\n${all}\n${ops.map((op) => JSON.stringify(op)).join('\n')}`,
+      ).toEqual([]);
     }
     const all = [...patterns.values()].reduce((sum, count) => sum + count, 0);
     expect(all).toBeGreaterThan(HISTORIES / 20);

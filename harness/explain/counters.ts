@@ -5,9 +5,14 @@ import { isBefore, mayTakeEffect, type ObservedOperation } from './operation.ts'
 import { describeProcess, type ViolationText } from './phrases.ts';
 import { describeType } from './value.ts';
 
-export function explainCounter({ last, operations, context }: ViolationInput): ViolationText | undefined {
-  const read = last.result;
-  if (last.f !== 'read') return explainWrongUpdateResult({ last, operations, context });
+export function explainCounter({
+  failingOperation,
+  operations,
+  context,
+}: ViolationInput): ViolationText | undefined {
+  const read = failingOperation.result;
+  if (failingOperation.f !== 'read')
+    return explainWrongUpdateResult({ failingOperation, operations, context });
   if (typeof read !== 'number') {
     const hint =
       typeof read === 'string' && read.trim() !== '' && Number.isFinite(Number(read))
@@ -20,40 +25,49 @@ export function explainCounter({ last, operations, context }: ViolationInput): V
       ],
     };
   }
-  const initial = typeof context.initial === 'number' ? context.initial : 0;
+  const initial = typeof context.initialValue === 'number' ? context.initialValue : 0;
   const changes = operations.filter(
-    (act) => counterDeltaOf(act) !== 0 && mayTakeEffect(act) && act.op < last.end,
+    (operation) =>
+      counterDeltaOf(operation) !== 0 && mayTakeEffect(operation) && operation.op < failingOperation.end,
   );
-  const over = changes.filter((act) => isBefore(act, last));
-  const open = changes.filter((act) => !isBefore(act, last));
-  const sure = initial + sum(over);
+  const completedChanges = changes.filter((operation) => isBefore(operation, failingOperation));
+  const open = changes.filter((operation) => !isBefore(operation, failingOperation));
+  const certainTotal = initial + sum(completedChanges);
   const [low, high] = [
-    sure + sum(open.filter(isDecrement)),
-    sure + sum(open.filter((act) => !isDecrement(act))),
+    certainTotal + sum(open.filter(isDecrement)),
+    certainTotal + sum(open.filter((operation) => !isDecrement(operation))),
   ];
   if (read < low || read > high)
-    return explainOutOfBounds(read, [low, high], over, open, initial, context.isFaultlineRun);
-  return explainCounterJump(read, last, operations, changes);
+    return explainOutOfBounds(read, [low, high], completedChanges, open, initial, context.isFaultlineRun);
+  return explainCounterJump(read, failingOperation, operations, changes);
 }
 
 /** Detects an update that returned a value that the counter cannot have had, either before or after the update. */
-function explainWrongUpdateResult({ last, operations, context }: ViolationInput): ViolationText | undefined {
-  const { result } = last;
+function explainWrongUpdateResult({
+  failingOperation,
+  operations,
+  context,
+}: ViolationInput): ViolationText | undefined {
+  const { result } = failingOperation;
   if (typeof result !== 'number') return undefined;
-  const changes = operations.filter((act) => act !== last && mayTakeEffect(act) && act.op < last.end);
-  const open = changes.filter((act) => !isBefore(act, last));
-  const sure = (typeof context.initial === 'number' ? context.initial : 0) + sum(changes) - sum(open);
+  const changes = operations.filter(
+    (operation) =>
+      operation !== failingOperation && mayTakeEffect(operation) && operation.op < failingOperation.end,
+  );
+  const open = changes.filter((operation) => !isBefore(operation, failingOperation));
+  const certainTotal =
+    (typeof context.initialValue === 'number' ? context.initialValue : 0) + sum(changes) - sum(open);
   const [low, high] = [
-    sure + sum(open.filter(isDecrement)),
-    sure + sum(open.filter((act) => !isDecrement(act))),
+    certainTotal + sum(open.filter(isDecrement)),
+    certainTotal + sum(open.filter((operation) => !isDecrement(operation))),
   ];
-  if ([result, result - counterDeltaOf(last)].some((before) => before >= low && before <= high))
+  if ([result, result - counterDeltaOf(failingOperation)].some((before) => before >= low && before <= high))
     return undefined;
   const range = low === high ? `${low}` : `between ${low} and ${high}`;
   return {
     pattern: 'wrong result',
     sentences: [
-      `The counter was ${range} before this ${last.f}, so ${result} is neither its old nor its new value.`,
+      `The counter was ${range} before this ${failingOperation.f}, so ${result} is neither its old nor its new value.`,
     ],
   };
 }
@@ -62,7 +76,7 @@ function explainOutOfBounds(
   read: number,
   [low, high]: readonly [number, number],
   over: readonly ObservedOperation[],
-  open: readonly ObservedOperation[],
+  openOperations: readonly ObservedOperation[],
   initial: number,
   isOurs: boolean,
 ): ViolationText {
@@ -71,17 +85,17 @@ function explainOutOfBounds(
     over.length === 0
       ? 'no addition had completed when the read began'
       : `the additions before the read began total ${sum(over)}`;
-  const meanwhile =
-    open.length === 0
+  const concurrentText =
+    openOperations.length === 0
       ? ''
-      : `, and ${open.length === 1 ? 'one more change' : `${open.length} more changes`} may have taken effect before it ended`;
+      : `, and ${openOperations.length === 1 ? 'one more change' : `${openOperations.length} more changes`} may have taken effect before it ended`;
   const start = initial === 0 ? '' : `it started at ${initial}; `;
   const from = read - (low - initial);
   return {
     pattern: read < low ? 'count too low' : 'count too high',
     sentences: [
-      `The counter could only have been ${could}: ${start}${before}${meanwhile}.`,
-      ...(over.length === 0 && open.length === 0 && !isOurs
+      `The counter could only have been ${could}: ${start}${before}${concurrentText}.`,
+      ...(over.length === 0 && openOperations.length === 0 && !isOurs
         ? [`If its initial value was ${from}, pass --init ${from}.`]
         : []),
     ],
@@ -91,27 +105,32 @@ function explainOutOfBounds(
 /** Detects a change between two reads that the updates in between cannot account for. */
 function explainCounterJump(
   read: number,
-  last: ObservedOperation,
-  acts: readonly ObservedOperation[],
+  failingOperation: ObservedOperation,
+  operations: readonly ObservedOperation[],
   changes: readonly ObservedOperation[],
 ): ViolationText | undefined {
-  for (const act of acts.toReversed()) {
-    const before: Json = act.result;
-    if (act.f !== 'read' || act.outcome !== 'ok' || !isBefore(act, last) || typeof before !== 'number')
+  for (const operation of operations.toReversed()) {
+    const before: Json = operation.result;
+    if (
+      operation.f !== 'read' ||
+      operation.outcome !== 'ok' ||
+      !isBefore(operation, failingOperation) ||
+      typeof before !== 'number'
+    )
       continue;
-    const between = changes.filter((change) => change.end > act.op);
+    const laterChanges = changes.filter((change) => change.end > operation.op);
     const [low, high] = [
-      before + sum(between.filter(isDecrement)),
-      before + sum(between.filter((one) => !isDecrement(one))),
+      before + sum(laterChanges.filter(isDecrement)),
+      before + sum(laterChanges.filter((one) => !isDecrement(one))),
     ];
     if (read >= low && read <= high) continue;
     const allowed = low === high ? `only ${low}` : `only ${low} to ${high}`;
-    const since =
-      between.length === 0 ? 'nothing changed it after that' : `the later changes allow ${allowed}`;
+    const laterChangesText =
+      laterChanges.length === 0 ? 'nothing changed it after that' : `the later changes allow ${allowed}`;
     return {
       pattern: read < low ? 'count went back' : 'count jumped',
       sentences: [
-        `${before} had been read before this operation began, by ${describeProcess(act)}, and ${since}.`,
+        `${before} had been read before this operation began, by ${describeProcess(operation)}, and ${laterChangesText}.`,
       ],
     };
   }
@@ -124,6 +143,6 @@ function counterDeltaOf({ f, value }: ObservedOperation): number {
   return f === 'add' && typeof value === 'number' ? value : 0;
 }
 
-const isDecrement = (act: ObservedOperation): boolean => counterDeltaOf(act) < 0;
-const sum = (acts: readonly ObservedOperation[]): number =>
-  acts.reduce((total, act) => total + counterDeltaOf(act), 0);
+const isDecrement = (operation: ObservedOperation): boolean => counterDeltaOf(operation) < 0;
+const sum = (operations: readonly ObservedOperation[]): number =>
+  operations.reduce((total, operation) => total + counterDeltaOf(operation), 0);

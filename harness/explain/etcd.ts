@@ -5,44 +5,52 @@ import type { ViolationInput } from './object-context.ts';
 import { isBefore, lastCompleted, type ObservedOperation } from './operation.ts';
 import { describeProcess, type ViolationText } from './phrases.ts';
 
-const requestOf = (act: ObservedOperation): EtcdRequest => act as unknown as EtcdRequest;
-const responseOf = (act: ObservedOperation): EtcdResponse | undefined =>
-  act.outcome === 'ok' && act.f !== 'etcd.compact' ? (act.result as EtcdResponse) : undefined;
+const requestOf = (operation: ObservedOperation): EtcdRequest => operation as unknown as EtcdRequest;
+const responseOf = (operation: ObservedOperation): EtcdResponse | undefined =>
+  operation.outcome === 'ok' && operation.f !== 'etcd.compact'
+    ? (operation.result as EtcdResponse)
+    : undefined;
 
-export function etcdResult(act: ObservedOperation, at: string): string {
-  return `process ${act.process} got ${describeExchange(requestOf(act), act.result as EtcdResponse)}${at}`;
+export function etcdResult(operation: ObservedOperation, at: string): string {
+  return `process ${operation.process} got ${describeExchange(requestOf(operation), operation.result as EtcdResponse)}${at}`;
 }
 
-export function explainEtcd({ last, operations }: ViolationInput): ViolationText | undefined {
-  const revision = responseOf(last)?.revision;
+export function explainEtcd({ failingOperation, operations }: ViolationInput): ViolationText | undefined {
+  const revision = responseOf(failingOperation)?.revision;
   if (revision === undefined) return undefined;
   const ahead = lastCompleted(
-    operations.filter((act) => isBefore(act, last) && (responseOf(act)?.revision ?? 0) > revision),
+    operations.filter(
+      (operation) =>
+        isBefore(operation, failingOperation) && (responseOf(operation)?.revision ?? 0) > revision,
+    ),
   );
   if (ahead !== undefined) {
     const sentence = `Before this request began, ${describeProcess(ahead)} had already seen revision ${responseOf(ahead)!.revision}.`;
     return { pattern: 'revision decreased', sentences: [sentence] };
   }
   const twin =
-    revisionCreatedBy(last) && operations.find((act) => act !== last && revisionCreatedBy(act) === revision);
+    revisionCreatedBy(failingOperation) &&
+    operations.find(
+      (operation) => operation !== failingOperation && revisionCreatedBy(operation) === revision,
+    );
   if (twin) {
     const sentence = `The write of ${describeProcess(twin)} also created revision ${revision}, but each write creates its own.`;
     return { pattern: 'duplicate revision', sentences: [sentence] };
   }
-  return last.f === 'etcd.range'
-    ? (outdatedEntry(last, operations) ?? missingEntry(last, operations))
+  return failingOperation.f === 'etcd.range'
+    ? (outdatedEntry(failingOperation, operations) ?? missingEntry(failingOperation, operations))
     : undefined;
 }
 
 /** Finds a key in a range's result that an answered write had changed by the revision that was read. */
 function outdatedEntry(
   read: ObservedOperation,
-  acts: readonly ObservedOperation[],
+  operations: readonly ObservedOperation[],
 ): ViolationText | undefined {
   const response = responseOf(read)!;
   const revision = (read.value as { readonly revision?: number }).revision ?? response.revision;
   for (const entry of response.results[0]?.entries ?? []) {
-    const write = acts.find((act) => replacesEntry(act, entry, revision));
+    const write = operations.find((operation) => replacesEntry(operation, entry, revision));
     if (write === undefined) continue;
     const sentence = `The result has ${entry.key} as of revision ${entry.revision}, but ${describeProcess(write)} changed that key at revision ${revisionCreatedBy(write)}, and the read is of revision ${revision}.`;
     return { pattern: 'stale read', sentences: [sentence] };
@@ -53,7 +61,7 @@ function outdatedEntry(
 /** Finds a key that the result of a range lacks, although an answered write created it and nothing can have deleted it. */
 function missingEntry(
   read: ObservedOperation,
-  acts: readonly ObservedOperation[],
+  operations: readonly ObservedOperation[],
 ): ViolationText | undefined {
   const response = responseOf(read)!;
   const {
@@ -66,21 +74,21 @@ function missingEntry(
   const isCovered = (key: string): boolean =>
     (end === undefined ? key === start : key >= start && (end === '\0' || key < end)) &&
     (keys.length !== limit || key < keys.at(-1)!);
-  for (const write of acts.toReversed()) {
+  for (const write of operations.toReversed()) {
     const created = revisionCreatedBy(write) ?? Infinity;
     const key = changedKeys(write).find((key) => isCovered(key) && !keys.includes(key));
     if (created > revision || key === undefined) continue;
-    if (acts.some((act) => mayDelete(act, key, created, revision))) continue;
+    if (operations.some((operation) => mayDelete(operation, key, created, revision))) continue;
     const sentence = `The result lacks ${key}, which ${describeProcess(write)} wrote at revision ${created}. No request can have deleted it by revision ${revision}.`;
     return { pattern: 'lost write', sentences: [sentence] };
   }
   return undefined;
 }
 
-function mayDelete(act: ObservedOperation, key: string, from: number, until: number): boolean {
-  const request = requestOf(act);
+function mayDelete(operation: ObservedOperation, key: string, from: number, until: number): boolean {
+  const request = requestOf(operation);
   if (request.f !== 'etcd.txn') return request.f === 'etcd.revoke';
-  const revision = responseOf(act)?.revision;
+  const revision = responseOf(operation)?.revision;
   const steps = [...request.value.then, ...request.value.else];
   return (
     steps.some((step) => 'delete' in step && step.delete === key) &&
@@ -88,17 +96,19 @@ function mayDelete(act: ObservedOperation, key: string, from: number, until: num
   );
 }
 
-function replacesEntry(act: ObservedOperation, { key, revision }: EtcdEntry, until: number): boolean {
-  const created = revisionCreatedBy(act);
-  return created !== undefined && created > revision && created <= until && changedKeys(act).includes(key);
+function replacesEntry(operation: ObservedOperation, { key, revision }: EtcdEntry, until: number): boolean {
+  const created = revisionCreatedBy(operation);
+  return (
+    created !== undefined && created > revision && created <= until && changedKeys(operation).includes(key)
+  );
 }
 
-function revisionCreatedBy(act: ObservedOperation): number | undefined {
-  return changedKeys(act).length > 0 ? responseOf(act)!.revision : undefined;
+function revisionCreatedBy(operation: ObservedOperation): number | undefined {
+  return changedKeys(operation).length > 0 ? responseOf(operation)!.revision : undefined;
 }
 
-function changedKeys(act: ObservedOperation): readonly string[] {
-  const [request, response] = [requestOf(act), responseOf(act)];
+function changedKeys(operation: ObservedOperation): readonly string[] {
+  const [request, response] = [requestOf(operation), responseOf(operation)];
   if (request.f !== 'etcd.txn' || response === undefined) return [];
   return request.value[response.failed ? 'else' : 'then'].flatMap((step, at) =>
     'put' in step ? step.put : 'delete' in step && response.results[at]?.count ? step.delete : [],

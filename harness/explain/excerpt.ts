@@ -37,7 +37,7 @@ export class Excerpt {
   #laterOperationCount = 0;
   #otherKeyWriteCount = 0;
 
-  constructor(key: string, { operations, blocked }: CounterexampleDetails, around: number) {
+  constructor(key: string, { operations, blocked }: CounterexampleDetails, contextSize: number) {
     const last = operations.find(({ invoke }) => invoke === blocked)!;
     this.#key = key;
     this.#blockedIndex = last.complete ?? blocked;
@@ -46,15 +46,15 @@ export class Excerpt {
     this.#values = operations.map(({ f, value, result }) =>
       f === 'cas' && isList(value) ? value[0]! : result,
     );
-    this.#contextSize = around;
+    this.#contextSize = contextSize;
   }
 
   /** Returns undefined unless a segmented check found a counterexample. */
-  static forChecks(checks: readonly CheckResult[], around = NEARBY_OPERATIONS): Excerpt | undefined {
+  static forChecks(checks: readonly CheckResult[], contextSize = NEARBY_OPERATIONS): Excerpt | undefined {
     const found = checks.find(({ checker }) => checker === 'linearizable');
     const details = found?.details as unknown as LinearizableDetails | null | undefined;
     const first = details?.segmented && details.keys[0];
-    return first?.counterexample && new Excerpt(first.key, first.counterexample, around);
+    return first?.counterexample && new Excerpt(first.key, first.counterexample, contextSize);
   }
 
   push(op: Op): void {
@@ -62,9 +62,9 @@ export class Excerpt {
       if (op.f !== 'node.status' || Math.abs(op.time - this.#violationTime) <= MAX_STATUS_AGE_NS)
         this.#otherOps.push(op);
     } else if (op.type !== 'invoke') {
-      const kept = this.#openOperations.get(op.process);
-      if (kept === undefined) return;
-      kept.completion = op;
+      const retained = this.#openOperations.get(op.process);
+      if (retained === undefined) return;
+      retained.completion = op;
       this.#openOperations.delete(op.process);
     } else if ((op.key ?? '') === this.#key) this.#onInvocation(op);
     else if (
@@ -86,26 +86,26 @@ export class Excerpt {
   }
 
   #onInvocation(invocation: Op): void {
-    const kept = { invocation };
+    const retained = { invocation };
     if (invocation.index < this.#blockedIndex) {
       if (this.#recentOperations.length >= 2 * this.#contextSize) this.#dropOldOperations();
     } else if (this.#laterOperationCount++ >= this.#contextSize) {
       // Far from the violation, keep only possible writers. Keeping some reads but not others could hide a read that
       // contradicts the explanation.
       if (!this.#mayHaveWritten(invocation) || this.#requiredOperations.length >= EARLIER_OPERATIONS) return;
-      this.#requiredOperations.push(kept);
-      this.#openOperations.set(invocation.process, kept);
+      this.#requiredOperations.push(retained);
+      this.#openOperations.set(invocation.process, retained);
       return;
     }
-    this.#recentOperations.push(kept);
-    this.#openOperations.set(invocation.process, kept);
+    this.#recentOperations.push(retained);
+    this.#openOperations.set(invocation.process, retained);
   }
 
   #dropOldOperations(): void {
-    for (const kept of this.#recentOperations.splice(0, this.#contextSize)) {
-      if (this.#requiredIndexes.has(kept.invocation.index)) this.#requiredOperations.push(kept);
-      else if (this.#mayHaveWritten(kept.invocation)) this.#writers.push(kept);
-      else if ((kept.completion?.type ?? 'info') === 'info') this.#unknownOperations.push(kept);
+    for (const retained of this.#recentOperations.splice(0, this.#contextSize)) {
+      if (this.#requiredIndexes.has(retained.invocation.index)) this.#requiredOperations.push(retained);
+      else if (this.#mayHaveWritten(retained.invocation)) this.#writers.push(retained);
+      else if ((retained.completion?.type ?? 'info') === 'info') this.#unknownOperations.push(retained);
     }
     this.#writers = this.#writers.slice(-EARLIER_OPERATIONS);
     this.#unknownOperations = this.#unknownOperations.slice(-EARLIER_OPERATIONS);

@@ -13,9 +13,9 @@ function parseHistory(lines: readonly string[]): Op[] {
   const doing = new Map<number, { f: string; key?: string; value?: Json }>();
   return lines.map((line, index): Op => {
     const at = { index, time: index * 1e7 };
-    const [who, word = '', ...rest] = line.split(' ');
-    if (who === 'final') return { ...at, process: 'runner', type: 'info', f: 'final-reads' };
-    if (who === 'cut') {
+    const [processText, word = '', ...rest] = line.split(' ');
+    if (processText === 'final') return { ...at, process: 'runner', type: 'info', f: 'final-reads' };
+    if (processText === 'cut') {
       const value = { targets: [word], about: `${word} | the others` };
       return {
         ...at,
@@ -25,18 +25,18 @@ function parseHistory(lines: readonly string[]): Op[] {
         value,
       };
     }
-    if (who === 'power') {
+    if (processText === 'power') {
       const type = word === 'off' ? 'invoke' : 'ok';
       return { ...at, process: 'nemesis-0', type, f: 'power-loss.start', value: { targets: ['n1'] } };
     }
-    if (who === 'heal') {
+    if (processText === 'heal') {
       return { ...at, process: 'nemesis-0', type: word === 'done' ? 'ok' : 'invoke', f: 'partition.stop' };
     }
-    if (/^n\d$/.test(who!)) {
+    if (/^n\d$/.test(processText!)) {
       const value = { role: word, term: Number(rest[0]) };
-      return { ...at, process: 'host', type: 'info', f: 'node.status', node: who!, value };
+      return { ...at, process: 'host', type: 'info', f: 'node.status', node: processText!, value };
     }
-    const process = Number(who);
+    const process = Number(processText);
     if (word === 'ok' || word === 'fail' || word === 'info') {
       const invocation = doing.get(process)!;
       const node = rest.find((part) => part.startsWith('@'))?.slice(1);
@@ -193,7 +193,7 @@ describe('faults during the violation', () => {
 });
 
 describe('unproven claims', () => {
-  test('a value that may have been written again is not called stale', async () => {
+  test('an explanation does not call a read stale if its value may have been written again', async () => {
     // The second put of "a" has an unknown outcome, so it may take effect at any later time.
     const lines = ['0 put k1 a', '0 ok', '2 put k1 a', '2 info', '0 put k1 b', '0 ok', '1 get k1', '1 ok a'];
     expect(await explainLines(...lines)).toBeUndefined();

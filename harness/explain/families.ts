@@ -19,7 +19,7 @@ import { valueObservedBy, versionsOf } from './versions.ts';
 
 interface ModelFamily {
   /** Describes the result, such as `read 7 from n2`. `at` is the phrase that gives the node and time. */
-  describeResult(last: ObservedOperation, at: string): string | undefined;
+  describeResult(failingOperation: ObservedOperation, at: string): string | undefined;
   /** Returns the first explanation that applies, or undefined. */
   findExplanation(subject: ViolationInput): ViolationText | undefined;
 }
@@ -28,27 +28,31 @@ const registerFamily: ModelFamily = {
   describeResult(last, at) {
     if (last.outcome === 'mismatch')
       return `the compare-and-set of process ${last.process} failed${at}, so it did not find ${displayValue(expectedValueOf(last))}`;
-    const saw = valueObservedBy(last);
-    if (saw === undefined) return undefined;
-    if (last.f !== 'cas') return `process ${last.process} read ${displayValue(saw)}${at}`;
-    return `the compare-and-set of process ${last.process} succeeded${at}, so it found ${displayValue(saw)}`;
+    const readValue = valueObservedBy(last);
+    if (readValue === undefined) return undefined;
+    if (last.f !== 'cas') return `process ${last.process} read ${displayValue(readValue)}${at}`;
+    return `the compare-and-set of process ${last.process} succeeded${at}, so it found ${displayValue(readValue)}`;
   },
   findExplanation(subject) {
-    const { last, operations, context } = subject;
-    const versions = versionsOf(operations, context.initial);
-    if (last.outcome === 'mismatch') return explainMismatch(last, expectedValueOf(last), versions);
-    const saw = valueObservedBy(last);
-    if (saw === undefined) return undefined;
+    const { failingOperation, operations, context } = subject;
+    const versions = versionsOf(operations, context.initialValue);
+    if (failingOperation.outcome === 'mismatch')
+      return explainMismatch(failingOperation, expectedValueOf(failingOperation), versions);
+    const readValue = valueObservedBy(failingOperation);
+    if (readValue === undefined) return undefined;
     const isText = operations.some(({ f }) => f === 'append');
-    if (isText && typeof saw === 'string') return explainText(saw, subject);
-    return explainObservation({ operation: last, observedValue: saw }, versions, context);
+    if (isText && typeof readValue === 'string') return explainText(readValue, subject);
+    return explainObservation({ operation: failingOperation, observedValue: readValue }, versions, context);
   },
 };
 
 const textFamily: ModelFamily = {
   describeResult: ({ process, result }, at) => `process ${process} read ${displayValue(result ?? '')}${at}`,
   findExplanation: (subject) =>
-    explainText(typeof subject.last.result === 'string' ? subject.last.result : '', subject),
+    explainText(
+      typeof subject.failingOperation.result === 'string' ? subject.failingOperation.result : '',
+      subject,
+    ),
 };
 
 const transactionFamily: ModelFamily = {
@@ -57,7 +61,7 @@ const transactionFamily: ModelFamily = {
       ? `process ${process}'s transaction returned ${displayValue(result)}${at}`
       : `process ${process} read ${displayValue(result)}${at}`,
   findExplanation: (subject) =>
-    explainTransaction(subject, (register) => initialRegisterValue(subject.context.initial, register)),
+    explainTransaction(subject, (register) => initialRegisterValue(subject.context.initialValue, register)),
 };
 
 const setFamily: ModelFamily = {
@@ -116,7 +120,10 @@ const semaphoreFamily: ModelFamily = {
     return `process ${process} ${f}d ${count} ${count === 1 ? 'permit' : 'permits'}${at}`;
   },
   findExplanation: (subject) =>
-    explainSemaphore(subject, typeof subject.context.initial === 'number' ? subject.context.initial : 1),
+    explainSemaphore(
+      subject,
+      typeof subject.context.initialValue === 'number' ? subject.context.initialValue : 1,
+    ),
 };
 
 const FAMILIES: { readonly [model: string]: ModelFamily } = {
@@ -151,8 +158,8 @@ export function familyOf(model: string): ModelFamily | undefined {
 }
 
 /** Formats the node and time of a response, such as ` from n2 at 12.034 s`. */
-export function formatNodeAndTime(act: ObservedOperation): string {
-  return `${act.node === undefined ? '' : ` from ${act.node}`}${completedAt(act)}`;
+export function formatNodeAndTime(operation: ObservedOperation): string {
+  return `${operation.node === undefined ? '' : ` from ${operation.node}`}${completedAt(operation)}`;
 }
 
 function expectedValueOf({ value }: ObservedOperation): Json {

@@ -3,18 +3,21 @@ import type { ViolationInput } from './object-context.ts';
 import { describeProcess, type ViolationText } from './phrases.ts';
 import { isSameValue, displayValue } from './value.ts';
 
-export function explainDuplicateId({ last, operations }: ViolationInput): ViolationText | undefined {
+export function explainDuplicateId({
+  failingOperation,
+  operations,
+}: ViolationInput): ViolationText | undefined {
   const other = operations.find(
-    (act) =>
-      act !== last &&
-      act.f === last.f &&
-      act.outcome === 'ok' &&
-      act.result !== null &&
-      isSameValue(act.result, last.result),
+    (operation) =>
+      operation !== failingOperation &&
+      operation.f === failingOperation.f &&
+      operation.outcome === 'ok' &&
+      operation.result !== null &&
+      isSameValue(operation.result, failingOperation.result),
   );
   if (other === undefined) return undefined;
   return {
     pattern: 'duplicate id',
-    sentences: [`${displayValue(last.result)} was also returned to ${describeProcess(other)}.`],
+    sentences: [`${displayValue(failingOperation.result)} was also returned to ${describeProcess(other)}.`],
   };
 }

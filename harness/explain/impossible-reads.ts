@@ -38,10 +38,10 @@ export function impossibleReads(
     for (const word of tokensOf(value)) {
       times.set(word, (times.get(word) ?? 0) + 1);
       if (initial.includes(word)) continue;
-      const [kind, why] = classifyRead(writes.get(word), times.get(word)!, appends.length > 0) ?? [];
+      const [kind, reason] = classifyRead(writes.get(word), times.get(word)!, appends.length > 0) ?? [];
       const place = key === '' ? 'a read' : `a read of key ${displayValue(key)}`;
       if (kind !== undefined && !found.has(kind))
-        found.set(kind, { kind, summary: `${place} returned ${displayValue(word)}${why} (op ${index})` });
+        found.set(kind, { kind, summary: `${place} returned ${displayValue(word)}${reason} (op ${index})` });
     }
   }
   return [...found.values()];

@@ -90,15 +90,16 @@ export class Explainer {
     const proof = new Set(operations.map(({ invoke }) => invoke));
     const acts = scene.operations
       .map(observedOperationOf)
-      .map((act) => ({ ...act, isInProof: proof.has(act.op) }));
-    const last = acts.find(({ op }) => op === blocked)!;
+      .map((operation) => ({ ...operation, isInProof: proof.has(operation.op) }));
+    const failingOperation = acts.find(({ op }) => op === blocked)!;
     const family = familyOf(this.#details.model);
-    const at = formatNodeAndTime(last);
+    const at = formatNodeAndTime(failingOperation);
     const { description } = operations.find(({ invoke }) => invoke === blocked)!;
-    const did =
-      family?.describeResult(last, at) ?? `process ${last.process} got the result ${description}${at}`;
-    const about = {
-      initial: parseInitialState(this.#details.initial),
+    const resultText =
+      family?.describeResult(failingOperation, at) ??
+      `process ${failingOperation.process} got the result ${description}${at}`;
+    const objectContext = {
+      initialValue: parseInitialState(this.#details.initial),
       isFaultlineRun: scene.isFaultlineRun,
       finalReads: scene.finalReads,
       crashBetween: (write: ObservedOperation, read: ObservedOperation) =>
@@ -106,13 +107,18 @@ export class Explainer {
       otherKeyWithValue: (value: Json) => scene.otherKeyWithValue(value),
     };
     const { pattern, sentences } =
-      family?.findExplanation({ last, operations: acts, context: about }) ?? GENERAL_EXPLANATION;
+      family?.findExplanation({ failingOperation, operations: acts, context: objectContext }) ??
+      GENERAL_EXPLANATION;
     const key = objectKeyOf(this.#key, this.#details) ?? '';
-    const where = key === '' ? '' : `key ${displayValue(key)}: `;
-    const around = faultContextOf(this.#key.counterexample!, scene, this.#options.leaderRole);
+    const keyPrefix = key === '' ? '' : `key ${displayValue(key)}: `;
+    const faultContext = faultContextOf(this.#key.counterexample!, scene, this.#options.leaderRole);
     return {
-      pattern: around.isSplitBrain ? `split brain: ${pattern}` : pattern,
-      sentences: [`${where}${did} (op ${last.op}).`, ...sentences, ...around.sentences],
+      pattern: faultContext.isSplitBrain ? `split brain: ${pattern}` : pattern,
+      sentences: [
+        `${keyPrefix}${resultText} (op ${failingOperation.op}).`,
+        ...sentences,
+        ...faultContext.sentences,
+      ],
     };
   }
 }
@@ -133,9 +139,9 @@ export function objectKeyOf(
 /** Parses an initial state as models print it: `null`, `"a"`, `1 left`, `{x:0}`. */
 function parseInitialState(state: string | undefined): Json | undefined {
   if (state === undefined) return undefined;
-  const named = state.replace(/^(-?\d+) left$/, '$1').replaceAll(/([{,])([^"{},:[\]]+):/g, '$1"$2":');
+  const jsonState = state.replace(/^(-?\d+) left$/, '$1').replaceAll(/([{,])([^"{},:[\]]+):/g, '$1"$2":');
   try {
-    return JSON.parse(named) as Json;
+    return JSON.parse(jsonState) as Json;
   } catch {
     return undefined;
   }
@@ -158,16 +164,16 @@ type TimedExplanation = Explanation & { readonly period?: ProofPeriod };
 async function explainViolation(
   file: string,
   checks: readonly CheckResult[],
-  reading: TranslatedReadOptions = {},
+  translatedReadOptions: TranslatedReadOptions = {},
   options: ExplainOptions = {},
 ): Promise<TimedExplanation | undefined> {
   const invalid = checks.filter(({ verdict }) => verdict === 'invalid');
   const check = invalid.find(({ checker }) => checker === 'durability') ?? invalid[0];
   if (check === undefined) return undefined;
   const explainer = Explainer.forChecks(checks, options) ?? LostElementExplainer.forChecks(checks);
-  if (explainer === undefined) return explainCheck(file, check, reading);
+  if (explainer === undefined) return explainCheck(file, check, translatedReadOptions);
   const excerpt = Excerpt.forChecks(checks);
-  await readTranslatedOps(file, (op) => (excerpt ?? explainer).push(op), reading);
+  await readTranslatedOps(file, (op) => (excerpt ?? explainer).push(op), translatedReadOptions);
   for (const op of excerpt?.ops() ?? []) explainer.push(op);
   if (explainer instanceof LostElementExplainer) return explainer.finish(file);
   return { ...explainer.finish(), period: explainer.period };
@@ -176,7 +182,7 @@ async function explainViolation(
 async function explainCheck(
   file: string,
   check: CheckResult,
-  reading: TranslatedReadOptions,
+  translatedReadOptions: TranslatedReadOptions,
 ): Promise<TimedExplanation> {
   if (check.checker === 'transactions') {
     const anomaly = (check.details as TransactionsDetails).broken[0]!;
@@ -185,6 +191,6 @@ async function explainCheck(
   const specific = explainFailedRestart([check]) ?? (await LostUpdates.forChecks([check])?.finish(file));
   if (specific !== undefined) return specific;
   const explainer = new CheckExplainer(check);
-  await readTranslatedOps(file, (op) => explainer.push(op), reading);
+  await readTranslatedOps(file, (op) => explainer.push(op), translatedReadOptions);
   return { ...explainer.finish(), period: explainer.period };
 }

@@ -12,15 +12,15 @@ const HISTORY =
 test.each([1, 2])(
   'the explanation of two values whose lifetimes in a register overlap cites op %d if the counterexample contains it',
   (read) => {
-    const scene = new ViolationContext('');
-    for (const op of historyOf(HISTORY.split('; '))) scene.push(op);
+    const violationContext = new ViolationContext('');
+    for (const op of historyOf(HISTORY.split('; '))) violationContext.push(op);
     const proof = [0, read, 3, 6, 9];
-    const acts = scene.operations
+    const operations = violationContext.operations
       .map(observedOperationOf)
-      .map((act) => ({ ...act, isInProof: proof.includes(act.op) }));
+      .map((operation) => ({ ...operation, isInProof: proof.includes(operation.op) }));
     const { sentences } = explainOverlappingValues(
-      { operation: acts.at(-1)!, observedValue: 60 },
-      versionsOf(acts, null),
+      { operation: operations.at(-1)!, observedValue: 60 },
+      versionsOf(operations, null),
     )!;
     const cited = [...sentences.join(' ').matchAll(/\(op (\d+)\)/g)].map(([, op]) => Number(op));
     expect(cited).toEqual([read, 9, 6, 3]);

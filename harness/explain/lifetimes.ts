@@ -34,12 +34,15 @@ export function explainOverlappingValues(
   );
 }
 
-function findOverlap(lives: readonly Lifetime[], last: ObservedOperation): ViolationText | undefined {
+function findOverlap(
+  lives: readonly Lifetime[],
+  failingOperation: ObservedOperation,
+): ViolationText | undefined {
   // The values that were certainly present throughout some interval. The value whose interval ends at the failing
   // operation comes first.
   const whole = lives
     .filter(({ firstCompleted, lastInvoked }) => firstCompleted.end < lastInvoked.op)
-    .sort((a, b) => Number(b.lastInvoked === last) - Number(a.lastInvoked === last));
+    .sort((a, b) => Number(b.lastInvoked === failingOperation) - Number(a.lastInvoked === failingOperation));
   for (const all of whole) {
     const [from, until] = [all.firstCompleted.end, all.lastInvoked.op];
     const other = lives.find(({ value, firstCompleted, lastInvoked }) => {
@@ -55,7 +58,7 @@ function findOverlap(lives: readonly Lifetime[], last: ObservedOperation): Viola
 function describeOverlap(all: Lifetime, other: Lifetime): ViolationText {
   const [value, second] = [displayValue(all.value), displayValue(other.value)];
   const isWhole = other.firstCompleted.end < other.lastInvoked.op;
-  const when = isWhole
+  const timeText = isWhole
     ? `from the end of ${describeOperation(other.firstCompleted)} to the beginning of ${describeOperation(other.lastInvoked)}`
     : other.firstCompleted === other.lastInvoked
       ? `during ${describeOperation(other.firstCompleted)}`
@@ -64,41 +67,41 @@ function describeOverlap(all: Lifetime, other: Lifetime): ViolationText {
     pattern: 'two values at once',
     sentences: [
       `${value} was written only once, so it must have been the current value from the end of ${describeOperation(all.firstCompleted)} to the beginning of ${describeOperation(all.lastInvoked)}.`,
-      `But ${second}, also written only once, must have been the current value within that period: ${when}.`,
+      `But ${second}, also written only once, must have been the current value within that period: ${timeText}.`,
     ],
   };
 }
 
 /** Returns the lifetime of each value that exactly one operation wrote, as far as the operations that `mayCite` accepts show it. */
 function lifetimes(
-  last: ObservedOperation,
+  failingOperation: ObservedOperation,
   versions: Versions,
-  mayCite: (act: ObservedOperation) => boolean,
+  mayCite: (operation: ObservedOperation) => boolean,
 ): readonly Lifetime[] {
-  const { changes, observations, initial } = versions;
-  const by = new Map<string, { value: Json; acts: ObservedOperation[] }>();
-  const add = (value: Json, act: ObservedOperation): void => {
-    if (act.op > last.end || !mayCite(act)) return;
-    const held = by.get(canonicalText(value)) ?? { value, acts: [] };
-    by.set(canonicalText(value), held);
-    held.acts.push(act);
+  const { changes, observations, initialValue } = versions;
+  const operationsByValue = new Map<string, { value: Json; operations: ObservedOperation[] }>();
+  const add = (value: Json, operation: ObservedOperation): void => {
+    if (operation.op > failingOperation.end || !mayCite(operation)) return;
+    const entry = operationsByValue.get(canonicalText(value)) ?? { value, operations: [] };
+    operationsByValue.set(canonicalText(value), entry);
+    entry.operations.push(operation);
   };
   for (const { operation, newValue } of changes) if (mayTakeEffect(operation)) add(newValue, operation);
   for (const { operation, observedValue } of observations) add(observedValue, operation);
-  return [...by.values()].flatMap(({ value, acts }) => {
-    if (initial === undefined || isSameValue(value, initial)) return [];
-    if (countPossibleWriters(value, versions, last) !== 1) return [];
-    const firstCompleted = acts.reduce((a, b) => (b.end < a.end ? b : a));
-    const lastInvoked = acts.reduce((a, b) => (b.op > a.op ? b : a));
+  return [...operationsByValue.values()].flatMap(({ value, operations }) => {
+    if (initialValue === undefined || isSameValue(value, initialValue)) return [];
+    if (countPossibleWriters(value, versions, failingOperation) !== 1) return [];
+    const firstCompleted = operations.reduce((a, b) => (b.end < a.end ? b : a));
+    const lastInvoked = operations.reduce((a, b) => (b.op > a.op ? b : a));
     return [{ value, firstCompleted, lastInvoked }];
   });
 }
 
-/** Counts the possible writers of `value`, including `last`, which `possibleWriters` omits but may be a compare-and-set. */
-function countPossibleWriters(value: Json, versions: Versions, last: ObservedOperation): number {
+/** Counts the possible writers of `value`, including `failingOperation`, which `possibleWriters` omits but may be a compare-and-set. */
+function countPossibleWriters(value: Json, versions: Versions, failingOperation: ObservedOperation): number {
   const own = versions.changes.some(
     ({ operation, newValue }) =>
-      operation === last && mayTakeEffect(operation) && isSameValue(newValue, value),
+      operation === failingOperation && mayTakeEffect(operation) && isSameValue(newValue, value),
   );
-  return possibleWriters(value, versions, last).length + (own ? 1 : 0);
+  return possibleWriters(value, versions, failingOperation).length + (own ? 1 : 0);
 }

@@ -16,30 +16,42 @@ import {
 } from './phrases.ts';
 
 /** A lock that any process may release. */
-export function explainMutex({ last, operations }: ViolationInput): ViolationText | undefined {
-  const { gains, drops } = possibleLockChanges(operations, last);
-  const [gained, dropped] = [latestCompletionIndex(gains), latestCompletionIndex(drops)];
-  if (last.f === 'acquire') {
+export function explainMutex({ failingOperation, operations }: ViolationInput): ViolationText | undefined {
+  const { acquires, releases } = possibleLockChanges(operations, failingOperation);
+  const [gained, dropped] = [latestCompletionIndex(acquires), latestCompletionIndex(releases)];
+  if (failingOperation.f === 'acquire') {
     const holder = lastCompleted(
-      gains.filter((act) => hasCertainlyTakenEffect(act, last) && dropped < Math.min(act.op, last.op)),
+      acquires.filter(
+        (operation) =>
+          hasCertainlyTakenEffect(operation, failingOperation) &&
+          dropped < Math.min(operation.op, failingOperation.op),
+      ),
     );
-    if (holder !== undefined) return describeHeldLock(holder, last, 'no release was in progress after that');
-    const [given, back] = [
-      gains.filter((act) => hasCertainlyTakenEffect(act, last)).length + 1,
-      drops.length,
+    if (holder !== undefined)
+      return describeHeldLock(holder, failingOperation, 'no release was in progress after that');
+    const [acquireCount, releaseCount] = [
+      acquires.filter((operation) => hasCertainlyTakenEffect(operation, failingOperation)).length + 1,
+      releases.length,
     ];
-    if (given <= back + 1) return undefined;
-    const sentence = `Including this operation, the lock had been acquired ${formatTimes(given)}, and ${back === 0 ? 'never released' : `released at most ${formatTimes(back)}`}.`;
+    if (acquireCount <= releaseCount + 1) return undefined;
+    const sentence = `Including this operation, the lock had been acquired ${formatTimes(acquireCount)}, and ${releaseCount === 0 ? 'never released' : `released at most ${formatTimes(releaseCount)}`}.`;
     return { pattern: 'lock given twice', sentences: [sentence] };
   }
   const freed = lastCompleted(
-    drops.filter((act) => hasCertainlyTakenEffect(act, last) && gained < Math.min(act.op, last.op)),
+    releases.filter(
+      (operation) =>
+        hasCertainlyTakenEffect(operation, failingOperation) &&
+        gained < Math.min(operation.op, failingOperation.op),
+    ),
   );
   if (freed !== undefined) {
-    const sentence = `The lock was free: ${describeOperation(freed)} was ${describeAcknowledgement(freed, last)}, and no acquire was in progress after that.`;
+    const sentence = `The lock was free: ${describeOperation(freed)} was ${describeAcknowledgement(freed, failingOperation)}, and no acquire was in progress after that.`;
     return { pattern: 'release of a free lock', sentences: [sentence] };
   }
-  const [back, given] = [drops.filter((act) => hasCertainlyTakenEffect(act, last)).length + 1, gains.length];
+  const [back, given] = [
+    releases.filter((operation) => hasCertainlyTakenEffect(operation, failingOperation)).length + 1,
+    acquires.length,
+  ];
   if (back <= given) return undefined;
   const sentence = `Including this operation, the lock had been released ${formatTimes(back)}, and ${given === 0 ? 'no operation had acquired it' : `acquired at most ${formatTimes(given)}`}.`;
   return { pattern: 'release of a free lock', sentences: [sentence] };
@@ -47,53 +59,58 @@ export function explainMutex({ last, operations }: ViolationInput): ViolationTex
 
 /** A lock that only its holder may release. The holder may acquire the lock again only if `isReentrant`. */
 export function explainOwnedMutex(
-  { last, operations }: ViolationInput,
+  { failingOperation, operations }: ViolationInput,
   isReentrant: boolean,
 ): ViolationText | undefined {
-  const { gains, drops } = possibleLockChanges(operations, last);
+  const { acquires, releases } = possibleLockChanges(operations, failingOperation);
   const counts = new Map<ObservedOperation['process'], number>();
-  const count = (acts: readonly ObservedOperation[], by: number): void => {
-    for (const { process } of acts) counts.set(process, (counts.get(process) ?? 0) + by);
+  const count = (acts: readonly ObservedOperation[], delta: number): void => {
+    for (const { process } of acts) counts.set(process, (counts.get(process) ?? 0) + delta);
   };
   count(
-    gains.filter((act) => hasCertainlyTakenEffect(act, last)),
+    acquires.filter((operation) => hasCertainlyTakenEffect(operation, failingOperation)),
     1,
   );
-  count(drops, -1);
+  count(releases, -1);
   const holds = (process: ObservedOperation['process']): number => counts.get(process) ?? 0;
-  if (last.f === 'acquire') {
-    const holders = gains.filter(
-      (act) =>
-        hasCertainlyTakenEffect(act, last) &&
-        holds(act.process) > 0 &&
-        (act.process !== last.process || !isReentrant),
+  if (failingOperation.f === 'acquire') {
+    const holders = acquires.filter(
+      (operation) =>
+        hasCertainlyTakenEffect(operation, failingOperation) &&
+        holds(operation.process) > 0 &&
+        (operation.process !== failingOperation.process || !isReentrant),
     );
     const holder = lastCompleted(holders);
     return (
       holder &&
       describeHeldLock(
         holder,
-        last,
+        failingOperation,
         `process ${holder.process} had not released it${isReentrant ? ' as often as it had acquired it' : ''}`,
       )
     );
   }
-  const mine = gains.filter((act) => act.process === last.process).length;
-  const back = drops.filter((act) => act.process === last.process && act.outcome === 'ok').length;
-  if (mine > back) return undefined;
+  const acquireCount = acquires.filter((operation) => operation.process === failingOperation.process).length;
+  const releaseCount = releases.filter(
+    (operation) => operation.process === failingOperation.process && operation.outcome === 'ok',
+  ).length;
+  if (acquireCount > releaseCount) return undefined;
   const holder = lastCompleted(
-    gains.filter(
-      (act) => hasCertainlyTakenEffect(act, last) && act.process !== last.process && holds(act.process) > 0,
+    acquires.filter(
+      (operation) =>
+        hasCertainlyTakenEffect(operation, failingOperation) &&
+        operation.process !== failingOperation.process &&
+        holds(operation.process) > 0,
     ),
   );
-  const why =
-    mine === 0
-      ? `Process ${last.process} had never acquired the lock`
-      : `Process ${last.process} did not hold the lock: it had acquired it ${formatTimes(mine)} and released it ${formatTimes(back)} before`;
+  const reason =
+    acquireCount === 0
+      ? `Process ${failingOperation.process} had never acquired the lock`
+      : `Process ${failingOperation.process} did not hold the lock: it had acquired it ${formatTimes(acquireCount)} and released it ${formatTimes(releaseCount)} before`;
   return {
     pattern: "release of another's lock",
     sentences: [
-      `${why}.`,
+      `${reason}.`,
       ...(holder === undefined ? [] : [`The lock had been acquired by ${describeProcess(holder)}.`]),
     ],
   };
@@ -101,19 +118,19 @@ export function explainOwnedMutex(
 
 /** A lock with increasing fencing tokens. */
 export function explainFencedMutex(subject: ViolationInput): ViolationText | undefined {
-  const { last, operations } = subject;
+  const { failingOperation, operations } = subject;
   const found = explainOwnedMutex(subject, false);
-  if (found !== undefined || typeof last.result !== 'number') return found;
-  const token = last.result;
+  if (found !== undefined || typeof failingOperation.result !== 'number') return found;
+  const token = failingOperation.result;
   const other = lastCompleted(
     operations.filter(
-      (act) =>
-        act.f === 'acquire' &&
-        act !== last &&
-        hasCertainlyTakenEffect(act, last) &&
-        isBefore(act, last) &&
-        typeof act.result === 'number' &&
-        act.result >= token,
+      (operation) =>
+        operation.f === 'acquire' &&
+        operation !== failingOperation &&
+        hasCertainlyTakenEffect(operation, failingOperation) &&
+        isBefore(operation, failingOperation) &&
+        typeof operation.result === 'number' &&
+        operation.result >= token,
     ),
   );
   if (other === undefined) return undefined;
@@ -123,58 +140,71 @@ export function explainFencedMutex(subject: ViolationInput): ViolationText | und
 
 /** A semaphore with `permits` permits in total. */
 export function explainSemaphore(
-  { last, operations }: ViolationInput,
+  { failingOperation, operations }: ViolationInput,
   permits: number,
 ): ViolationText | undefined {
-  const { gains, drops } = possibleLockChanges(operations, last);
-  const [sureOut, mayBack] = [sum(gains.filter((act) => hasCertainlyTakenEffect(act, last))), sum(drops)];
-  if (last.f === 'acquire') {
-    const out = sureOut - mayBack + permitCountOf(last);
-    if (out <= permits) return undefined;
-    const holder = lastCompleted(gains.filter((act) => hasCertainlyTakenEffect(act, last)));
+  const { acquires, releases } = possibleLockChanges(operations, failingOperation);
+  const [sureOut, mayBack] = [
+    sum(acquires.filter((operation) => hasCertainlyTakenEffect(operation, failingOperation))),
+    sum(releases),
+  ];
+  if (failingOperation.f === 'acquire') {
+    const permitsInUse = sureOut - mayBack + permitCountOf(failingOperation);
+    if (permitsInUse <= permits) return undefined;
+    const holder = lastCompleted(
+      acquires.filter((operation) => hasCertainlyTakenEffect(operation, failingOperation)),
+    );
     return {
       pattern: 'too many permits',
       sentences: [
-        `Including this operation, at least ${out} permits were held, but the semaphore has only ${permits}.`,
+        `Including this operation, at least ${permitsInUse} permits were held, but the semaphore has only ${permits}.`,
         ...(holder === undefined ? [] : [`The previous permit was acquired by ${describeProcess(holder)}.`]),
       ],
     };
   }
   const [sureBack, mayOut] = [
-    sum(drops.filter((act) => hasCertainlyTakenEffect(act, last))) + permitCountOf(last),
-    sum(gains),
+    sum(releases.filter((operation) => hasCertainlyTakenEffect(operation, failingOperation))) +
+      permitCountOf(failingOperation),
+    sum(acquires),
   ];
   if (sureBack <= mayOut) return undefined;
   const sentence = `Including this operation, the number of permits released was ${sureBack}, but the number acquired was at most ${mayOut}.`;
   return { pattern: 'too many permits back', sentences: [sentence] };
 }
 
-function describeHeldLock(holder: ObservedOperation, last: ObservedOperation, still: string): ViolationText {
+function describeHeldLock(
+  holder: ObservedOperation,
+  failingOperation: ObservedOperation,
+  stillHeldText: string,
+): ViolationText {
   return {
     pattern: 'lock given twice',
     sentences: [
-      `${isBefore(holder, last) ? 'The lock was held' : 'Another process also got the lock'}: ${describeOperation(holder)} was ${describeAcknowledgement(holder, last)}, and ${still}.`,
+      `${isBefore(holder, failingOperation) ? 'The lock was held' : 'Another process also got the lock'}: ${describeOperation(holder)} was ${describeAcknowledgement(holder, failingOperation)}, and ${stillHeldText}.`,
     ],
   };
 }
 
-/** Returns the other acquires and releases that may have taken effect by the time `last` ended. */
+/** Returns the other acquires and releases that may have taken effect by the time `failingOperation` ended. */
 function possibleLockChanges(
-  acts: readonly ObservedOperation[],
-  last: ObservedOperation,
-): { readonly gains: readonly ObservedOperation[]; readonly drops: readonly ObservedOperation[] } {
-  const others = acts.filter((act) => act !== last && mayTakeEffect(act) && act.op < last.end);
+  operations: readonly ObservedOperation[],
+  failingOperation: ObservedOperation,
+): { readonly acquires: readonly ObservedOperation[]; readonly releases: readonly ObservedOperation[] } {
+  const others = operations.filter(
+    (operation) =>
+      operation !== failingOperation && mayTakeEffect(operation) && operation.op < failingOperation.end,
+  );
   return {
-    gains: others.filter(({ f }) => f === 'acquire'),
-    drops: others.filter(({ f }) => f === 'release'),
+    acquires: others.filter(({ f }) => f === 'acquire'),
+    releases: others.filter(({ f }) => f === 'release'),
   };
 }
 
-/** Returns whether `act` had certainly taken effect by the time `last` ended. */
-function hasCertainlyTakenEffect(act: ObservedOperation, last: ObservedOperation): boolean {
-  return act.outcome === 'ok' && act.end < last.end;
+/** Returns whether `operation` had certainly taken effect by the time `failingOperation` ended. */
+function hasCertainlyTakenEffect(operation: ObservedOperation, failingOperation: ObservedOperation): boolean {
+  return operation.outcome === 'ok' && operation.end < failingOperation.end;
 }
 
 const permitCountOf = ({ value }: ObservedOperation): number => (typeof value === 'number' ? value : 1);
-const sum = (acts: readonly ObservedOperation[]): number =>
-  acts.reduce((total, act) => total + permitCountOf(act), 0);
+const sum = (operations: readonly ObservedOperation[]): number =>
+  operations.reduce((total, operation) => total + permitCountOf(operation), 0);

@@ -6,19 +6,20 @@ import { describeProcess, type ViolationText } from './phrases.ts';
 import { explainSequence } from './sequences.ts';
 import { isSameValue } from './value.ts';
 
-export function explainLog({ last, operations }: ViolationInput): ViolationText | undefined {
+export function explainLog({ failingOperation, operations }: ViolationInput): ViolationText | undefined {
   const adders = operations.filter(({ f }) => f === 'append');
-  if (last.f === 'append') return explainOffset(last, adders) ?? explainOffsetAlreadyRead(last, operations);
+  if (failingOperation.f === 'append')
+    return explainOffset(failingOperation, adders) ?? explainOffsetAlreadyRead(failingOperation, operations);
   return explainSequence({
-    last,
+    failingOperation,
     appends: adders,
     resets: [],
     operations,
     positionOf: offsetOf,
-    sequenceReadBy: (act) => {
-      if (act.f !== 'read' || act.outcome !== 'ok') return undefined;
-      const from = typeof act.value === 'number' ? act.value : 0;
-      return { pieces: isList(act.result) ? act.result : [], from };
+    sequenceReadBy: (operation) => {
+      if (operation.f !== 'read' || operation.outcome !== 'ok') return undefined;
+      const from = typeof operation.value === 'number' ? operation.value : 0;
+      return { pieces: isList(operation.result) ? operation.result : [], from };
     },
   });
 }
@@ -29,48 +30,55 @@ function offsetOf({ outcome, value, result }: ObservedOperation): number | undef
 }
 
 function explainOffset(
-  last: ObservedOperation,
+  failingOperation: ObservedOperation,
   adders: readonly ObservedOperation[],
 ): ViolationText | undefined {
-  const offset = offsetOf(last);
+  const offset = offsetOf(failingOperation);
   if (offset === undefined) return undefined;
-  const others = adders.filter((act) => act !== last && mayTakeEffect(act) && act.op < last.end);
-  const same = others.find((act) => offsetOf(act) === offset);
-  if (same !== undefined) {
+  const others = adders.filter(
+    (operation) =>
+      operation !== failingOperation && mayTakeEffect(operation) && operation.op < failingOperation.end,
+  );
+  const sameOffsetAppend = others.find((operation) => offsetOf(operation) === offset);
+  if (sameOffsetAppend !== undefined) {
     return {
       pattern: 'offset given twice',
-      sentences: [`Offset ${offset} was also returned to ${describeProcess(same)}.`],
+      sentences: [`Offset ${offset} was also returned to ${describeProcess(sameOffsetAppend)}.`],
     };
   }
-  const over = others.filter((act) => act.outcome === 'ok' && isBefore(act, last));
-  const beyond = lastCompleted(over.filter((act) => (offsetOf(act) ?? -1) > offset));
-  if (beyond !== undefined) {
-    const sentence = `Offset ${offsetOf(beyond)} had been returned to ${describeProcess(beyond)} before this append began, and offsets must increase.`;
+  const completedAppends = others.filter(
+    (operation) => operation.outcome === 'ok' && isBefore(operation, failingOperation),
+  );
+  const higherOffsetAppend = lastCompleted(
+    completedAppends.filter((operation) => (offsetOf(operation) ?? -1) > offset),
+  );
+  if (higherOffsetAppend !== undefined) {
+    const sentence = `Offset ${offsetOf(higherOffsetAppend)} had been returned to ${describeProcess(higherOffsetAppend)} before this append began, and offsets must increase.`;
     return { pattern: 'offset went back', sentences: [sentence] };
   }
-  if (offset >= over.length && offset <= others.length) return undefined;
+  if (offset >= completedAppends.length && offset <= others.length) return undefined;
   const sentence =
     offset > others.length
       ? `At most ${formatEntryCount(others.length)} can precede it, so offset ${offset} leaves a gap.`
-      : `At least ${formatEntryCount(over.length)} came before it, so its offset cannot be ${offset}.`;
+      : `At least ${formatEntryCount(completedAppends.length)} came before it, so its offset cannot be ${offset}.`;
   return { pattern: 'wrong offset', sentences: [sentence] };
 }
 
 function explainOffsetAlreadyRead(
-  last: ObservedOperation,
-  acts: readonly ObservedOperation[],
+  failingOperation: ObservedOperation,
+  operations: readonly ObservedOperation[],
 ): ViolationText | undefined {
-  const offset = offsetOf(last);
+  const offset = offsetOf(failingOperation);
   if (offset === undefined) return undefined;
   const read = lastCompleted(
-    acts.filter(
-      (act) =>
-        act.f === 'read' &&
-        act.outcome === 'ok' &&
-        isBefore(act, last) &&
-        isList(act.result) &&
-        act.result.length > 0 &&
-        (typeof act.value === 'number' ? act.value : 0) + act.result.length > offset,
+    operations.filter(
+      (operation) =>
+        operation.f === 'read' &&
+        operation.outcome === 'ok' &&
+        isBefore(operation, failingOperation) &&
+        isList(operation.result) &&
+        operation.result.length > 0 &&
+        (typeof operation.value === 'number' ? operation.value : 0) + operation.result.length > offset,
     ),
   );
   if (read === undefined) return undefined;

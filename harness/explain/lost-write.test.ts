@@ -7,12 +7,12 @@ import type { ValueObservation } from './versions.ts';
 /** The sentence for a write that n1 acknowledged at time 0 and that the only final read lacks. */
 function sentenceFor(node: string, seconds: number): string | undefined {
   const write = { op: 0, end: 1, node: 'n1', invoked: 0, completed: 0 } as ObservedOperation;
-  const last = { op: 3, end: 4, node, invoked: seconds * 1e9 } as ObservedOperation;
-  const sights = [{ operation: last, observedValue: null } as ValueObservation];
-  const about = { finalReads: 2, crashBetween: () => undefined } as unknown as ObjectContext;
+  const failingOperation = { op: 3, end: 4, node, invoked: seconds * 1e9 } as ObservedOperation;
+  const sights = [{ operation: failingOperation, observedValue: null } as ValueObservation];
+  const objectContext = { finalReads: 2, crashBetween: () => undefined } as unknown as ObjectContext;
   return lostWriteSentence(
-    { write, last, observations: sights, hasWrite: () => false, lacksWrite: () => true },
-    about,
+    { write, failingOperation, observations: sights, hasWrite: () => false, lacksWrite: () => true },
+    objectContext,
   );
 }
 

@@ -10,12 +10,12 @@ const REPLICATION_LAG_NS = 1e9;
 export interface MissedWrite {
   readonly write: ObservedOperation;
   /** The operation that should have seen the write. */
-  readonly last: ObservedOperation;
+  readonly failingOperation: ObservedOperation;
   readonly observations: readonly ValueObservation[];
   /** Whether a value that was read shows that the write survived. */
-  hasWrite(saw: Json): boolean;
+  hasWrite(readValue: Json): boolean;
   /** Whether a value that was read certainly lacks the write. */
-  lacksWrite(saw: Json): boolean;
+  lacksWrite(readValue: Json): boolean;
 }
 
 /**
@@ -23,13 +23,15 @@ export interface MissedWrite {
  * final read still lacks the write.
  */
 export function lostWriteSentence(
-  { write, last, observations, hasWrite, lacksWrite }: MissedWrite,
-  about: ObjectContext,
+  { write, failingOperation, observations, hasWrite, lacksWrite }: MissedWrite,
+  objectContext: ObjectContext,
 ): string | undefined {
-  const crash = about.crashBetween(write, last);
-  const after = observations.filter(({ operation }) => operation.end > Math.min(crash ?? Infinity, last.op));
+  const crash = objectContext.crashBetween(write, failingOperation);
+  const after = observations.filter(
+    ({ operation }) => operation.end > Math.min(crash ?? Infinity, failingOperation.op),
+  );
   if (after.some(({ observedValue }) => hasWrite(observedValue))) return undefined;
-  const { finalReads = Infinity } = about;
+  const { finalReads = Infinity } = objectContext;
   const mayLag = ({ node, invoked }: ObservedOperation): boolean =>
     crash === undefined &&
     node !== write.node &&

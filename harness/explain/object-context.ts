@@ -4,7 +4,7 @@ import type { ObservedOperation } from './operation.ts';
 
 export interface ObjectContext {
   /** The object's initial value according to its model. Undefined if the initial state is not a readable value. */
-  readonly initial: Json | undefined;
+  readonly initialValue: Json | undefined;
   /** Whether Faultline recorded the history. If so, the initial value is known and no `--init` hint is needed. */
   readonly isFaultlineRun: boolean;
   /** Index of the `final-reads` entry, after which the runner reads the final state. */
@@ -16,11 +16,11 @@ export interface ObjectContext {
 }
 
 /**
- * Input of an explanation: the operation `last` with the impossible result, and all `operations` on its object,
- * including `last`.
+ * Input of an explanation: the operation `failingOperation` with the impossible result, and all `operations` on its object,
+ * including `failingOperation`.
  */
 export interface ViolationInput {
-  readonly last: ObservedOperation;
+  readonly failingOperation: ObservedOperation;
   readonly operations: readonly ObservedOperation[];
   readonly context: ObjectContext;
 }

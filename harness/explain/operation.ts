@@ -60,27 +60,32 @@ export function mayTakeEffect({ outcome }: ObservedOperation): boolean {
   return outcome === 'ok' || outcome === 'unknown';
 }
 
-/** Returns the highest completion index: Infinity if an operation may still take effect, -1 if `acts` is empty. */
-export function latestCompletionIndex(acts: readonly ObservedOperation[]): number {
-  return acts.reduce((last, { end }) => Math.max(last, end), -1);
+/** Returns the highest completion index: Infinity if an operation may still take effect, -1 if `operations` is empty. */
+export function latestCompletionIndex(operations: readonly ObservedOperation[]): number {
+  return operations.reduce((last, { end }) => Math.max(last, end), -1);
 }
 
-/** Returns whether any other of `acts` could take effect between the start of `from` and the end of `until`. */
+/** Returns whether any other of `operations` could take effect between the start of `from` and the end of `until`. */
 export function isInProgress(
-  acts: readonly ObservedOperation[],
+  operations: readonly ObservedOperation[],
   from: ObservedOperation,
   until: ObservedOperation,
 ): boolean {
-  return acts.some(
-    (act) => act !== from && act !== until && mayTakeEffect(act) && act.end >= from.op && act.op <= until.end,
+  return operations.some(
+    (operation) =>
+      operation !== from &&
+      operation !== until &&
+      mayTakeEffect(operation) &&
+      operation.end >= from.op &&
+      operation.op <= until.end,
   );
 }
 
 /** Returns the operation that ended last. Prefers those in the counterexample, so that sentences and table agree. */
-export function lastCompleted<T extends ObservedOperation>(acts: readonly T[]): T | undefined {
-  const listed = acts.filter(({ isInProof }) => isInProof);
-  return (listed.length > 0 ? listed : acts).reduce<T | undefined>(
-    (last, act) => (last === undefined || act.end > last.end ? act : last),
+export function lastCompleted<T extends ObservedOperation>(operations: readonly T[]): T | undefined {
+  const listed = operations.filter(({ isInProof }) => isInProof);
+  return (listed.length > 0 ? listed : operations).reduce<T | undefined>(
+    (last, operation) => (last === undefined || operation.end > last.end ? operation : last),
     undefined,
   );
 }

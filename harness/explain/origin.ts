@@ -12,15 +12,15 @@ interface OriginWording {
   explainNeverAdded(): ViolationText;
 }
 
-/** `attempts` are all operations that tried to add the element. Returns undefined if one of them explains `last`. */
+/** `attempts` are all operations that tried to add the element. Returns undefined if one of them explains `failingOperation`. */
 export function explainImpossibleOrigin(
   attempts: readonly ObservedOperation[],
-  last: ObservedOperation,
+  failingOperation: ObservedOperation,
   { verb, noun, explainNeverAdded }: OriginWording,
 ): ViolationText | undefined {
-  const inTime = attempts.filter(({ op }) => op < last.end);
+  const inTime = attempts.filter(({ op }) => op < failingOperation.end);
   if (inTime.some(mayTakeEffect)) return undefined;
-  const [failed, late] = [inTime[0], attempts.find(mayTakeEffect)];
+  const [failed, lateAttempt] = [inTime[0], attempts.find(mayTakeEffect)];
   if (failed !== undefined) {
     const element = displayValue(failed.value);
     const lead =
@@ -29,11 +29,11 @@ export function explainImpossibleOrigin(
         : `No ${failed.f} of ${element} had succeeded by then. The first`;
     return { pattern: 'dirty read', sentences: describeFailedWithEffect(failed, lead) };
   }
-  if (late === undefined) return explainNeverAdded();
+  if (lateAttempt === undefined) return explainNeverAdded();
   return {
     pattern: `early ${noun}`,
     sentences: [
-      `${displayValue(late.value)} was ${verb} only after this operation had completed, by ${describeOperation(late)}${invokedAt(late)}.`,
+      `${displayValue(lateAttempt.value)} was ${verb} only after this operation had completed, by ${describeOperation(lateAttempt)}${invokedAt(lateAttempt)}.`,
     ],
   };
 }

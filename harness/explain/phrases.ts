@@ -17,36 +17,40 @@ export const seconds = (ns: number): string => `${(ns / 1e9).toFixed(3)} s`;
 const isTimed = ({ invoked, completed = 0 }: ObservedOperation): boolean => invoked > 0 || completed > 0;
 
 /** Formats the invocation time, such as `, invoked at 0.030 s`. */
-export const invokedAt = (act: ObservedOperation): string =>
-  isTimed(act) ? `, invoked at ${seconds(act.invoked)}` : '';
+export const invokedAt = (operation: ObservedOperation): string =>
+  isTimed(operation) ? `, invoked at ${seconds(operation.invoked)}` : '';
 
 /** Formats the completion time, such as ` at 0.030 s`. */
-export const completedAt = (act: ObservedOperation): string =>
-  act.completed === undefined || !isTimed(act) ? '' : ` at ${seconds(act.completed)}`;
+export const completedAt = (operation: ObservedOperation): string =>
+  operation.completed === undefined || !isTimed(operation) ? '' : ` at ${seconds(operation.completed)}`;
 
 /** Names an operation, such as `process 3's write of 7 (op 12)`. */
 export function describeOperation({ process, f, value, op }: ObservedOperation): string {
   if (f === 'txn') return `process ${process}'s transaction (op ${op})`;
-  const did = f === 'cas' ? 'compare-and-set' : f;
+  const noun = f === 'cas' ? 'compare-and-set' : f;
   const written = f === 'cas' && Array.isArray(value) ? (value as readonly Json[])[1]! : value;
-  return `process ${process}'s ${did}${written === null ? '' : ` of ${displayValue(written)}`} (op ${op})`;
+  return `process ${process}'s ${noun}${written === null ? '' : ` of ${displayValue(written)}`} (op ${op})`;
 }
 
 /**
  * Formats when a write completed relative to a read, such as `acknowledged at 0.030 s, 10.0 ms before the read began`.
  */
-export function describeAcknowledgement(act: ObservedOperation, last: ObservedOperation): string {
-  const acknowledged = `acknowledged${completedAt(act)}`;
-  if (act.end > last.op) return `${acknowledged}, while the ${operationNoun(last)} was in progress`;
-  if (!isTimed(act)) return `${acknowledged} before the ${operationNoun(last)} began`;
-  const ago = (last.invoked - act.completed!) / 1e6;
-  return `${acknowledged}, ${ago < 0.01 ? 'just' : milliseconds(ago)} before the ${operationNoun(last)} began`;
+export function describeAcknowledgement(
+  operation: ObservedOperation,
+  failingOperation: ObservedOperation,
+): string {
+  const acknowledged = `acknowledged${completedAt(operation)}`;
+  if (operation.end > failingOperation.op)
+    return `${acknowledged}, while the ${operationNoun(failingOperation)} was in progress`;
+  if (!isTimed(operation)) return `${acknowledged} before the ${operationNoun(failingOperation)} began`;
+  const ago = (failingOperation.invoked - operation.completed!) / 1e6;
+  return `${acknowledged}, ${ago < 0.01 ? 'just' : milliseconds(ago)} before the ${operationNoun(failingOperation)} began`;
 }
 
 /** Names an operation's process and time, such as `process 1 at 0.040 s (op 3)`. */
-export function describeProcess(act: ObservedOperation): string {
-  const at = isTimed(act) ? ` at ${seconds(act.completed ?? act.invoked)}` : '';
-  return `process ${act.process}${at} (op ${act.op})`;
+export function describeProcess(operation: ObservedOperation): string {
+  const at = isTimed(operation) ? ` at ${seconds(operation.completed ?? operation.invoked)}` : '';
+  return `process ${operation.process}${at} (op ${operation.op})`;
 }
 
 export function formatTimes(n: number): string {
@@ -62,12 +66,12 @@ function operationNoun({ f }: ObservedOperation): string {
  * Describes an operation that was reported as failed but took effect. Often the client could not know the outcome: an
  * error such as a timeout leaves open whether the operation took effect.
  */
-export function describeFailedWithEffect(act: ObservedOperation, effect: string): readonly string[] {
-  const error = act.error === undefined ? '' : ` (${act.error})`;
-  const hint = INDEFINITE_ERROR.test(act.error ?? '')
+export function describeFailedWithEffect(operation: ObservedOperation, effect: string): readonly string[] {
+  const error = operation.error === undefined ? '' : ` (${operation.error})`;
+  const hint = INDEFINITE_ERROR.test(operation.error ?? '')
     ? 'That error does not show whether the operation took effect, so the client must report it as `info`, not as `fail`.'
     : '`fail` means that the operation definitely had no effect; a client that cannot know that must report `info`.';
-  return [`${effect}, ${describeOperation(act)}, was reported as \`fail\`${error}.`, hint];
+  return [`${effect}, ${describeOperation(operation)}, was reported as \`fail\`${error}.`, hint];
 }
 
 /** Matches errors that leave the outcome of a request unknown. */
@@ -75,10 +79,10 @@ const INDEFINITE_ERROR =
   /time.?d?.?out|deadline|timeout|connection|socket|reset|closed|hang.?up|broken.?pipe|\beof\b|unavailable|unknown|indeterminate|interrupt|cancel|lost/i;
 
 /** Returns a hint if the observed value differs from a written value only in its type. */
-export function typeHint(saw: Json, asked: readonly Json[]): readonly string[] {
-  const twin = asked.find((value) => differsOnlyInType(value, saw));
+export function typeHint(readValue: Json, writtenValues: readonly Json[]): readonly string[] {
+  const twin = writtenValues.find((value) => differsOnlyInType(value, readValue));
   if (twin === undefined) return [];
   return [
-    `${displayValue(twin)} was written, but it is ${describeType(twin)}, not ${describeType(saw)}. If they are meant to be equal, the client must return the type that it wrote.`,
+    `${displayValue(twin)} was written, but it is ${describeType(twin)}, not ${describeType(readValue)}. If they are meant to be equal, the client must return the type that it wrote.`,
   ];
 }

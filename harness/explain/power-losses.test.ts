@@ -25,9 +25,11 @@ test.each([
   [0.1, 0.9, [], undefined],
 ])(
   'the explanation of a violation from %d s to %d s mentions only earlier power losses',
-  (from, until, shown, others) => {
-    const text = powerLossSentences([nodesCheckResult], { from: from * 1e9, until: until * 1e9 }).join('\n');
-    expect(Array.from(text.matchAll(/(\d) bytes? of log/g), ([, bytes]) => bytes)).toEqual(shown);
+  (from, until, expectedLosses, others) => {
+    const text = powerLossSentences([nodesCheckResult], { from: from * 1e9, endTime: until * 1e9 }).join(
+      '\n',
+    );
+    expect(Array.from(text.matchAll(/(\d) bytes? of log/g), ([, bytes]) => bytes)).toEqual(expectedLosses);
     expect(/(\d) other power failure/.exec(text)?.[1]).toBe(others);
   },
 );

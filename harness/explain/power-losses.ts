@@ -4,16 +4,16 @@ import type { NodesDetails } from '../../checkers/run/nodes.ts';
 import type { CheckResult } from '../../checkers/types.ts';
 import { formatRunTime, plural } from '../words/text.ts';
 
-const MAX_LISTED = 3;
+const MAX_LISTED_LOSSES = 3;
 
 /** From the first invocation that a proof cites to the response that revealed the violation, in ns. */
 export interface ProofPeriod {
   readonly from: number;
-  readonly until: number;
+  readonly endTime: number;
 }
 
 /** For violations that only the end of a run reveals. */
-export const WHOLE_RUN: ProofPeriod = { from: 0, until: Infinity };
+export const WHOLE_RUN: ProofPeriod = { from: 0, endTime: Infinity };
 
 /** Returns the period of some operations. An operation that never completed counts until its invocation. */
 export function periodOf(
@@ -22,29 +22,30 @@ export function periodOf(
   if (operations.length === 0) return WHOLE_RUN;
   return {
     from: operations.reduce((first, { invoked = 0 }) => Math.min(first, invoked), Infinity),
-    until: operations.reduce((last, { invoked = 0, completed }) => Math.max(last, completed ?? invoked), 0),
+    endTime: operations.reduce((last, { invoked = 0, completed }) => Math.max(last, completed ?? invoked), 0),
   };
 }
 
 /** Describes the first power losses of the period or, if the period has none, the last ones before it. */
 export function powerLossSentences(
   checks: readonly CheckResult[],
-  { from, until }: ProofPeriod,
+  { from, endTime }: ProofPeriod,
 ): readonly string[] {
   const details = checks.find(({ checker }) => checker === 'nodes')?.details as
     | NodesDetails
     | null
     | undefined;
-  const losses = (details?.losses ?? []).filter((loss) => hasLostData(loss) && loss.time <= until);
+  const losses = (details?.losses ?? []).filter((loss) => hasLostData(loss) && loss.time <= endTime);
   const during = losses.filter(({ time }) => time >= from);
-  const shown = during.length > 0 ? during.slice(0, MAX_LISTED) : losses.slice(-MAX_LISTED);
-  const sentences = shown.map(
+  const shownLosses =
+    during.length > 0 ? during.slice(0, MAX_LISTED_LOSSES) : losses.slice(-MAX_LISTED_LOSSES);
+  const sentences = shownLosses.map(
     (loss) =>
       `The power loss of ${loss.node} requested at ${formatRunTime(loss.time / 1e6)} undid what was not synced: ${describeLostWrites(loss)}.`,
   );
-  if (losses.length > shown.length) {
+  if (losses.length > shownLosses.length) {
     sentences.push(
-      `Before the violation, ${plural(losses.length - shown.length, 'other power failure')} also undid data; the nodes check in verdict.json lists all.`,
+      `Before the violation, ${plural(losses.length - shownLosses.length, 'other power failure')} also undid data; the nodes check in verdict.json lists all.`,
     );
   }
   if (losses.some(({ missesSyncfs }) => missesSyncfs)) {

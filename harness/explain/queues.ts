@@ -16,27 +16,32 @@ import { isSameValue, formatValueList, displayValue, canonicalText } from './val
 export type RemovalOrder = 'fifo' | 'lifo' | 'least' | 'any';
 
 interface QueueOperations {
-  readonly last: ObservedOperation;
+  readonly failingOperation: ObservedOperation;
   readonly puts: readonly ObservedOperation[];
   /** Dequeues or pops that returned an element. */
-  readonly takes: readonly ObservedOperation[];
+  readonly removals: readonly ObservedOperation[];
   /** Dequeues or pops with an unknown outcome, which may have removed any element. */
   readonly unknownTakes: readonly ObservedOperation[];
 }
 
 export function explainQueue(
-  { last, operations }: ViolationInput,
+  { failingOperation, operations }: ViolationInput,
   order: RemovalOrder,
 ): ViolationText | undefined {
-  if (last.f !== 'dequeue' && last.f !== 'pop') return undefined;
-  const takers = operations.filter((act) => act.f === last.f && act !== last && act.op < last.end);
+  if (failingOperation.f !== 'dequeue' && failingOperation.f !== 'pop') return undefined;
+  const takers = operations.filter(
+    (operation) =>
+      operation.f === failingOperation.f &&
+      operation !== failingOperation &&
+      operation.op < failingOperation.end,
+  );
   const moves: QueueOperations = {
-    last,
+    failingOperation,
     puts: operations.filter(({ f }) => f === 'enqueue' || f === 'push'),
-    takes: takers.filter((act) => act.outcome === 'ok' && act.result !== null),
-    unknownTakes: takers.filter((act) => act.outcome === 'unknown'),
+    removals: takers.filter((operation) => operation.outcome === 'ok' && operation.result !== null),
+    unknownTakes: takers.filter((operation) => operation.outcome === 'unknown'),
   };
-  const element = last.result;
+  const element = failingOperation.result;
   if (element === null) return explainFalselyEmpty(moves);
   return (
     explainImpossibleElement(element, moves) ??
@@ -47,11 +52,14 @@ export function explainQueue(
 
 const putVerb = ({ f }: ObservedOperation): string => (f === 'pop' ? 'pushed' : 'enqueued');
 
-function explainImpossibleElement(element: Json, { last, puts }: QueueOperations): ViolationText | undefined {
-  const verb = putVerb(last);
+function explainImpossibleElement(
+  element: Json,
+  { failingOperation, puts }: QueueOperations,
+): ViolationText | undefined {
+  const verb = putVerb(failingOperation);
   const attempts = puts.filter(({ value }) => isSameValue(value, element));
   const values = puts.filter(mayTakeEffect).map(({ value }) => value);
-  return explainImpossibleOrigin(attempts, last, {
+  return explainImpossibleOrigin(attempts, failingOperation, {
     verb,
     noun: 'element',
     explainNeverAdded: () => ({
@@ -63,20 +71,25 @@ function explainImpossibleElement(element: Json, { last, puts }: QueueOperations
 
 function explainDuplicateRemoval(
   element: Json,
-  { last, puts, takes }: QueueOperations,
+  { failingOperation, puts, removals }: QueueOperations,
 ): ViolationText | undefined {
-  // Count only removals that ended before `last`: a later removal may have taken a copy that was added later.
-  const before = takes.filter((act) => isSameValue(act.result, element) && act.end < last.end);
-  const own = puts.filter(
-    (act) => isSameValue(act.value, element) && mayTakeEffect(act) && act.op < last.end,
+  // Count only removals that ended before `failingOperation`: a later removal may have taken a copy that was added later.
+  const before = removals.filter(
+    (operation) => isSameValue(operation.result, element) && operation.end < failingOperation.end,
   );
-  if (before.length < own.length) return undefined;
-  const often = before.length === 1 ? '' : ` ${formatTimes(before.length)}, including`;
-  const bound = own.every((act) => act.end < last.end) ? '' : 'at most ';
+  const elementPuts = puts.filter(
+    (operation) =>
+      isSameValue(operation.value, element) &&
+      mayTakeEffect(operation) &&
+      operation.op < failingOperation.end,
+  );
+  if (before.length < elementPuts.length) return undefined;
+  const timesText = before.length === 1 ? '' : ` ${formatTimes(before.length)}, including`;
+  const bound = elementPuts.every((operation) => operation.end < failingOperation.end) ? '' : 'at most ';
   return {
     pattern: 'duplicate element',
     sentences: [
-      `${displayValue(element)} had already been returned${often} to ${describeProcess(lastCompleted(before)!)}. It was ${putVerb(last)} ${bound}${formatTimes(own.length)} by then.`,
+      `${displayValue(element)} had already been returned${timesText} to ${describeProcess(lastCompleted(before)!)}. It was ${putVerb(failingOperation)} ${bound}${formatTimes(elementPuts.length)} by then.`,
     ],
   };
 }
@@ -88,19 +101,20 @@ interface RemainingValue {
   readonly taken: number;
 }
 
-/** Returns the values that were certainly present throughout `last`, using only the puts that `counts` accepts. */
+/** Returns the values that were certainly present throughout `failingOperation`, using only the puts that `counts` accepts. */
 function certainlyPresentValues(
-  { last, puts, takes, unknownTakes }: QueueOperations,
+  { failingOperation, puts, removals, unknownTakes }: QueueOperations,
   counts: (put: ObservedOperation) => boolean = () => true,
 ): readonly RemainingValue[] {
   if (unknownTakes.length > 0) return [];
   const byValue = new Map<string, { value: Json; puts: ObservedOperation[]; taken: number }>();
-  for (const act of puts) {
-    if (act.outcome !== 'ok' || !isBefore(act, last) || !counts(act)) continue;
-    const text = canonicalText(act.value);
-    if (!byValue.get(text)?.puts.push(act)) byValue.set(text, { value: act.value, puts: [act], taken: 0 });
+  for (const operation of puts) {
+    if (operation.outcome !== 'ok' || !isBefore(operation, failingOperation) || !counts(operation)) continue;
+    const text = canonicalText(operation.value);
+    if (!byValue.get(text)?.puts.push(operation))
+      byValue.set(text, { value: operation.value, puts: [operation], taken: 0 });
   }
-  for (const { result } of takes) {
+  for (const { result } of removals) {
     const surplus = byValue.get(canonicalText(result));
     if (surplus !== undefined) surplus.taken++;
   }
@@ -114,20 +128,22 @@ function clearestExample(inside: readonly RemainingValue[]): readonly RemainingV
 }
 
 function explainFalselyEmpty(moves: QueueOperations): ViolationText | undefined {
-  const { last } = moves;
-  const inside = certainlyPresentValues(moves);
-  const act = lastCompleted(clearestExample(inside).flatMap(({ puts }) => puts));
-  if (act === undefined) return undefined;
-  const { value, puts, taken } = inside.find((one) => one.puts.includes(act))!;
+  const { failingOperation } = moves;
+  const presentValues = certainlyPresentValues(moves);
+  const operation = lastCompleted(clearestExample(presentValues).flatMap(({ puts }) => puts));
+  if (operation === undefined) return undefined;
+  const { value, puts, taken } = presentValues.find((one) => one.puts.includes(operation))!;
   const left =
     taken === 0
       ? 'had not been removed'
-      : `had been ${putVerb(last)} at least ${formatTimes(puts.length)} and removed at most ${formatTimes(taken)}`;
+      : `had been ${putVerb(failingOperation)} at least ${formatTimes(puts.length)} and removed at most ${formatTimes(taken)}`;
   return {
     pattern: 'wrongly empty',
     sentences: [
-      `The collection was not empty: ${describeOperation(act)} was ${describeAcknowledgement(act, last)}, and ${displayValue(value)} ${left}.`,
-      ...(inside.length > 1 ? [`It held at least ${formatValueList(inside.map((one) => one.value))}.`] : []),
+      `The collection was not empty: ${describeOperation(operation)} was ${describeAcknowledgement(operation, failingOperation)}, and ${displayValue(value)} ${left}.`,
+      ...(presentValues.length > 1
+        ? [`It held at least ${formatValueList(presentValues.map((one) => one.value))}.`]
+        : []),
     ],
   };
 }
@@ -138,33 +154,38 @@ function explainOutOfOrderRemoval(
   moves: QueueOperations,
   order: Exclude<RemovalOrder, 'any'>,
 ): ViolationText | undefined {
-  const { last } = moves;
-  const own = moves.puts.filter(
-    (act) => isSameValue(act.value, element) && mayTakeEffect(act) && act.op < last.end,
+  const { failingOperation } = moves;
+  const elementPuts = moves.puts.filter(
+    (operation) =>
+      isSameValue(operation.value, element) &&
+      mayTakeEffect(operation) &&
+      operation.op < failingOperation.end,
   );
-  const isAhead = (act: ObservedOperation): boolean => {
-    if (isSameValue(act.value, element)) return false;
+  const isAhead = (operation: ObservedOperation): boolean => {
+    if (isSameValue(operation.value, element)) return false;
     if (order === 'least')
-      return typeof act.value === 'number' && typeof element === 'number' && act.value < element;
-    return own.every((one) => (order === 'fifo' ? isBefore(act, one) : isBefore(one, act)));
+      return typeof operation.value === 'number' && typeof element === 'number' && operation.value < element;
+    return elementPuts.every((one) =>
+      order === 'fifo' ? isBefore(operation, one) : isBefore(one, operation),
+    );
   };
-  const [ahead] = clearestExample(certainlyPresentValues(moves, isAhead));
-  if (ahead === undefined) return undefined;
-  const { puts, taken } = ahead;
-  const [first, other, it] = [puts[0]!, displayValue(ahead.value), displayValue(element)];
-  const often = `at least ${formatTimes(puts.length)}`;
-  const out = `had been removed at most ${formatTimes(taken)}`;
-  const why =
+  const [valueAhead] = clearestExample(certainlyPresentValues(moves, isAhead));
+  if (valueAhead === undefined) return undefined;
+  const { puts, taken } = valueAhead;
+  const [first, other, it] = [puts[0]!, displayValue(valueAhead.value), displayValue(element)];
+  const timesText = `at least ${formatTimes(puts.length)}`;
+  const removalsText = `had been removed at most ${formatTimes(taken)}`;
+  const reason =
     taken === 0
       ? {
           fifo: `${other} had been enqueued before ${it} was, by ${describeOperation(first)}, and was still in the queue`,
           lifo: `${other} had been pushed after ${it}, by ${describeOperation(first)}, and was still above it`,
-          least: `${other} is smaller and was in the queue: ${describeOperation(first)} was ${describeAcknowledgement(first, last)}, and it had not been removed`,
+          least: `${other} is smaller and was in the queue: ${describeOperation(first)} was ${describeAcknowledgement(first, failingOperation)}, and it had not been removed`,
         }
       : {
-          fifo: `${other} had been enqueued ${often} before ${it} was, and ${out}`,
-          lifo: `${other} had been pushed ${often} after ${it}, and ${out}`,
-          least: `${other} is smaller and was in the queue: it had been enqueued ${often}, and ${out}`,
+          fifo: `${other} had been enqueued ${timesText} before ${it} was, and ${removalsText}`,
+          lifo: `${other} had been pushed ${timesText} after ${it}, and ${removalsText}`,
+          least: `${other} is smaller and was in the queue: it had been enqueued ${timesText}, and ${removalsText}`,
         };
-  return { pattern: 'wrong order', sentences: [`${why[order]}.`] };
+  return { pattern: 'wrong order', sentences: [`${reason[order]}.`] };
 }

@@ -39,11 +39,11 @@ import { shellWord } from '../words/shell-words.ts';
 export function explainObservation(
   last: ValueObservation,
   versions: Versions,
-  about: ObjectContext,
+  objectContext: ObjectContext,
 ): ViolationText | undefined {
   return (
-    explainImpossibleValue(last, versions, about) ??
-    explainOverwrittenValue(last, versions, about) ??
+    explainImpossibleValue(last, versions, objectContext) ??
+    explainOverwrittenValue(last, versions, objectContext) ??
     explainReappearingValue(last, versions) ??
     explainDoubleReplacement(last, versions) ??
     explainDisagreement(last, versions) ??
@@ -53,32 +53,34 @@ export function explainObservation(
 
 function explainImpossibleValue(
   { operation: last, observedValue }: ValueObservation,
-  { changes, initial }: Versions,
-  about: ObjectContext,
+  { changes, initialValue }: Versions,
+  objectContext: ObjectContext,
 ): ViolationText | undefined {
-  if (initial === undefined || isSameValue(observedValue, initial)) return undefined;
+  if (initialValue === undefined || isSameValue(observedValue, initialValue)) return undefined;
   const attempts = changes
     .filter(({ newValue, operation }) => isSameValue(newValue, observedValue) && operation !== last)
     .map(({ operation }) => operation);
   // Ignore failed writes that began after `last` completed, because they cannot have written the value.
-  const writers = attempts.filter((act) => act.op < last.end || mayTakeEffect(act));
+  const writers = attempts.filter((operation) => operation.op < last.end || mayTakeEffect(operation));
   const inTime = writers.filter(({ op }) => op < last.end);
   if (writers.length === 0) {
-    const elsewhere = about.otherKeyWithValue(observedValue);
-    const never =
+    const otherKey = objectContext.otherKeyWithValue(observedValue);
+    const neverWrittenText =
       observedValue === null
         ? 'No operation ever cleared the value'
         : `No operation ever wrote ${displayValue(observedValue)} to it`;
-    const hints = typeHint(observedValue, [...changes.map(({ newValue }) => newValue), initial]);
+    const hints = typeHint(observedValue, [...changes.map(({ newValue }) => newValue), initialValue]);
     const mayBeFirst =
-      !about.isFaultlineRun &&
+      !objectContext.isFaultlineRun &&
       !changes.some(({ operation }) => operation.outcome === 'ok' && isBefore(operation, last));
     return {
       pattern: 'phantom value',
       sentences: [
-        elsewhere === undefined ? `${never}.` : `${never}; it was written to key ${displayValue(elsewhere)}.`,
+        otherKey === undefined
+          ? `${neverWrittenText}.`
+          : `${neverWrittenText}; it was written to key ${displayValue(otherKey)}.`,
         ...hints,
-        ...(mayBeFirst && hints.length === 0 && elsewhere === undefined
+        ...(mayBeFirst && hints.length === 0 && otherKey === undefined
           ? [
               `If its initial value was ${observedValue === null ? 'null' : displayValue(observedValue)}, pass --init ${shellWord(formatValue(observedValue))}.`,
             ]
@@ -96,11 +98,11 @@ function explainImpossibleValue(
     };
   }
   if (inTime.some(mayTakeEffect)) return undefined;
-  const only =
+  const writersText =
     writers.length === 1
       ? 'The only operation that would have written it'
       : 'Every attempt to write it before this answer failed. The first';
-  return { pattern: 'dirty read', sentences: describeFailedWithEffect(inTime[0]!, only) };
+  return { pattern: 'dirty read', sentences: describeFailedWithEffect(inTime[0]!, writersText) };
 }
 
 /** Formats a value as a shell argument. */
@@ -108,45 +110,47 @@ function explainImpossibleValue(
 function explainOverwrittenValue(
   last: ValueObservation,
   versions: Versions,
-  about: ObjectContext,
+  objectContext: ObjectContext,
 ): ViolationText | undefined {
   const { operation, observedValue } = last;
   const makers = possibleWriters(observedValue, versions, operation).map((maker) => maker.operation);
-  const made = latestCompletionIndex(makers);
+  const lastWriteEnd = latestCompletionIndex(makers);
   const later = versions.changes.filter(
     (change) =>
       change.operation.outcome === 'ok' &&
       !isSameValue(change.newValue, observedValue) &&
       isBefore(change.operation, operation) &&
-      made < change.operation.op,
+      lastWriteEnd < change.operation.op,
   );
   // A compare-and-set that expected a different value cannot have overwritten the observed value.
   const replacing = later.filter(
     (change) =>
       change.operation.f !== 'cas' || isSameValue(valueObservedBy(change.operation)!, observedValue),
   );
-  const over = lastCompleted((replacing.length > 0 ? replacing : later).map((change) => change.operation));
-  if (over === undefined) return undefined;
+  const overwriter = lastCompleted(
+    (replacing.length > 0 ? replacing : later).map((change) => change.operation),
+  );
+  if (overwriter === undefined) return undefined;
   const writer = lastCompleted(makers);
   const isOnly = versions.changes.every(
     ({ operation: other, newValue }) =>
-      other === over ||
+      other === overwriter ||
       !mayTakeEffect(other) ||
       isSameValue(newValue, observedValue) ||
-      other.op > over.end ||
+      other.op > overwriter.end ||
       other.end < (writer?.op ?? -1),
   );
-  const how =
+  const overwriteText =
     observedValue === null
       ? 'A value had already been written by'
       : replacing.length === 0
         ? `${displayValue(observedValue)} had been overwritten before`
         : `${displayValue(observedValue)} had been overwritten${isOnly ? '' : ', at the latest'} by`;
-  const loss = lostWriteText(over, later, last, versions, about);
+  const loss = lostWriteText(overwriter, later, last, versions, objectContext);
   return {
     pattern: loss === undefined ? 'stale read' : 'lost write',
     sentences: [
-      `${how} ${describeOperation(over)}, ${describeAcknowledgement(over, operation)}.`,
+      `${overwriteText} ${describeOperation(overwriter)}, ${describeAcknowledgement(overwriter, operation)}.`,
       ...(writer === undefined || observedValue === null
         ? []
         : [`That write began after ${displayValue(observedValue)} had been written (op ${writer.op}).`]),
@@ -164,17 +168,20 @@ function lostWriteText(
   later: readonly ValueChange[],
   last: ValueObservation,
   { observations }: Versions,
-  about: ObjectContext,
+  objectContext: ObjectContext,
 ): string | undefined {
   const written = new Set(later.map(({ newValue }) => canonicalText(newValue)));
   const appended = later.flatMap(({ operation }) =>
     operation.f === 'append' ? [String(operation.value)] : [],
   );
-  const hasWrite = (saw: Json): boolean =>
-    written.has(canonicalText(saw)) ||
-    (typeof saw === 'string' && appended.some((piece) => saw.includes(piece)));
-  const lacksWrite = (saw: Json): boolean => isSameValue(saw, last.observedValue);
-  return lostWriteSentence({ write: over, last: last.operation, observations, hasWrite, lacksWrite }, about);
+  const hasWrite = (readValue: Json): boolean =>
+    written.has(canonicalText(readValue)) ||
+    (typeof readValue === 'string' && appended.some((piece) => readValue.includes(piece)));
+  const lacksWrite = (readValue: Json): boolean => isSameValue(readValue, last.observedValue);
+  return lostWriteSentence(
+    { write: over, failingOperation: last.operation, observations, hasWrite, lacksWrite },
+    objectContext,
+  );
 }
 
 /** Detects a value that reappeared: another value was observed after all possible writes of this one had ended. */
@@ -183,29 +190,35 @@ function explainReappearingValue(
   versions: Versions,
 ): ViolationText | undefined {
   const makers = possibleWriters(observedValue, versions, last).map(({ operation }) => operation);
-  const made = latestCompletionIndex(makers);
-  const begun = firstWriteIndices(versions, last);
+  const lastWriteEnd = latestCompletionIndex(makers);
+  const firstWriteByValue = firstWriteIndices(versions, last);
   let first: ValueObservation | undefined;
-  for (const sight of versions.observations) {
-    const { operation } = sight;
-    if (operation === last || !isBefore(operation, last) || isSameValue(sight.observedValue, observedValue))
+  for (const observation of versions.observations) {
+    const { operation } = observation;
+    if (
+      operation === last ||
+      !isBefore(operation, last) ||
+      isSameValue(observation.observedValue, observedValue)
+    )
       continue;
     // The other value was observed, or first written, after all writes of `saw` had ended.
-    const isLater = made < operation.op || made < (begun.get(canonicalText(sight.observedValue)) ?? -1);
-    if (isLater && (first === undefined || operation.end > first.operation.end)) first = sight;
+    const isLater =
+      lastWriteEnd < operation.op ||
+      lastWriteEnd < (firstWriteByValue.get(canonicalText(observation.observedValue)) ?? -1);
+    if (isLater && (first === undefined || operation.end > first.operation.end)) first = observation;
   }
   if (first === undefined) return undefined;
   const changes = versions.changes.map((change) => change.operation);
   const others = possibleWriters(first.observedValue, versions, last);
   const isQuiet = first.operation.f !== 'cas' && !isInProgress(changes, first.operation, last);
-  const [seen, back] = [displayValue(first.observedValue), displayValue(observedValue)];
-  const when = `${displayValue(first.observedValue)} was seen by ${describeProcess(first.operation)}, before this operation began.`;
+  const [seen, reappearedText] = [displayValue(first.observedValue), displayValue(observedValue)];
+  const timeText = `${displayValue(first.observedValue)} was seen by ${describeProcess(first.operation)}, before this operation began.`;
   if (isQuiet && makers.length === 1 && others.length === 1) {
     return {
       pattern: 'stale read',
       sentences: [
-        `${seen} was read after both writes had completed, so no later operation can see ${back}.`,
-        when,
+        `${seen} was read after both writes had completed, so no later operation can see ${reappearedText}.`,
+        timeText,
         NO_WRITE,
       ],
     };
@@ -214,37 +227,37 @@ function explainReappearingValue(
     return {
       pattern: 'stale read',
       sentences: [
-        `${seen} was read after all earlier writes had completed, so no later operation can see ${back}.`,
-        when,
+        `${seen} was read after all earlier writes had completed, so no later operation can see ${reappearedText}.`,
+        timeText,
         NO_WRITE,
       ],
     };
   }
   const over =
-    made < first.operation.op
+    lastWriteEnd < first.operation.op
       ? makers.length === 0
-        ? `${seen} had already been read, and no operation wrote ${back} again, so no later operation can see it.`
-        : `${seen} was read after ${makers.length === 1 ? 'the only write' : 'every write'} of ${back} had completed, so no later operation can see ${back}.`
-      : `${seen} had already been read, and it was written after ${back}, so no later operation can see ${back}.`;
-  return { pattern: 'order flip', sentences: [over, when] };
+        ? `${seen} had already been read, and no operation wrote ${reappearedText} again, so no later operation can see it.`
+        : `${seen} was read after ${makers.length === 1 ? 'the only write' : 'every write'} of ${reappearedText} had completed, so no later operation can see ${reappearedText}.`
+      : `${seen} had already been read, and it was written after ${reappearedText}, so no later operation can see ${reappearedText}.`;
+  return { pattern: 'order flip', sentences: [over, timeText] };
 }
 
 const NO_WRITE = 'No write was in progress between the two reads.';
 
-/** Maps each value except the initial one to its first write's invocation index. Empty if `initial` is unknown. */
+/** Maps each value except the initial one to its first write's invocation index. Empty if `initialValue` is unknown. */
 function firstWriteIndices(
-  { changes, initial }: Versions,
-  last: ObservedOperation,
+  { changes, initialValue }: Versions,
+  failingOperation: ObservedOperation,
 ): ReadonlyMap<string, number> {
-  const begun = new Map<string, number>();
+  const firstWriteByValue = new Map<string, number>();
   for (const { operation, newValue } of changes) {
     const value = canonicalText(newValue);
-    if (mayTakeEffect(operation) && operation.op < last.end && !begun.has(value))
-      begun.set(value, operation.op);
+    if (mayTakeEffect(operation) && operation.op < failingOperation.end && !firstWriteByValue.has(value))
+      firstWriteByValue.set(value, operation.op);
   }
-  if (initial === undefined) return new Map();
-  begun.delete(canonicalText(initial));
-  return begun;
+  if (initialValue === undefined) return new Map();
+  firstWriteByValue.delete(canonicalText(initialValue));
+  return firstWriteByValue;
 }
 
 /** Detects that a compare-and-set had already replaced the observed value, which was present only once. */
@@ -280,14 +293,17 @@ function explainDoubleReplacement(
   };
 }
 
-function valueWrittenBy(act: ObservedOperation, { changes }: Versions): Json {
-  return changes.find((change) => change.operation === act)!.newValue;
+function valueWrittenBy(operation: ObservedOperation, { changes }: Versions): Json {
+  return changes.find((change) => change.operation === operation)!.newValue;
 }
 
 /** Returns whether `value` has exactly one origin: a single write, or the initial state. */
-function hasSingleOrigin(value: Json, versions: Versions, last: ObservedOperation): boolean {
-  if (versions.initial === undefined) return false;
-  return possibleWriters(value, versions, last).length === (isSameValue(value, versions.initial) ? 0 : 1);
+function hasSingleOrigin(value: Json, versions: Versions, failingOperation: ObservedOperation): boolean {
+  if (versions.initialValue === undefined) return false;
+  return (
+    possibleWriters(value, versions, failingOperation).length ===
+    (isSameValue(value, versions.initialValue) ? 0 : 1)
+  );
 }
 
 /** Detects two values that were observed in both orders. */
@@ -296,18 +312,18 @@ function explainDisagreement(
   versions: Versions,
 ): ViolationText | undefined {
   // Limit the search to recent observations, because all pairs are compared.
-  const some = versions.observations
+  const recentObservations = versions.observations
     .filter(({ operation }) => operation.end <= last.end)
     .slice(-MAX_OBSERVATIONS)
     .filter(({ observedValue }) => hasSingleOrigin(observedValue, versions, last));
-  for (const first of some) {
-    for (const second of some) {
+  for (const first of recentObservations) {
+    for (const second of recentObservations) {
       if (
         isSameValue(first.observedValue, second.observedValue) ||
         !isBefore(first.operation, second.operation)
       )
         continue;
-      for (const [a, b] of observationPairs(some, second.observedValue, first.observedValue)) {
+      for (const [a, b] of observationPairs(recentObservations, second.observedValue, first.observedValue)) {
         return { pattern: 'disagreement', sentences: [ordersText([first, second], [a, b])] };
       }
     }
@@ -341,21 +357,21 @@ function ordersText(
 
 /** Explains why a compare-and-set cannot have found a value other than the expected one. */
 export function explainMismatch(
-  last: ObservedOperation,
+  failingOperation: ObservedOperation,
   expected: Json,
   versions: Versions,
 ): ViolationText | undefined {
   const others = versions.changes.filter(
     ({ newValue, operation }) =>
-      !isSameValue(newValue, expected) && mayTakeEffect(operation) && operation !== last,
+      !isSameValue(newValue, expected) && mayTakeEffect(operation) && operation !== failingOperation,
   );
   const isThere = (from: number): boolean =>
-    others.every(({ operation }) => operation.end < from || operation.op > last.end);
+    others.every(({ operation }) => operation.end < from || operation.op > failingOperation.end);
   const writers = versions.changes.filter(
     (change): change is ValueChange =>
       isSameValue(change.newValue, expected) &&
       change.operation.outcome === 'ok' &&
-      isBefore(change.operation, last) &&
+      isBefore(change.operation, failingOperation) &&
       isThere(change.operation.op),
   );
   const writer = lastCompleted(writers.map(({ operation }) => operation));
@@ -363,11 +379,11 @@ export function explainMismatch(
     return {
       pattern: 'wrong mismatch',
       sentences: [
-        `The value was ${displayValue(expected)} after ${describeOperation(writer)}, ${describeAcknowledgement(writer, last)}, and no other write was in progress after that.`,
+        `The value was ${displayValue(expected)} after ${describeOperation(writer)}, ${describeAcknowledgement(writer, failingOperation)}, and no other write was in progress after that.`,
       ],
     };
   }
-  if (versions.initial === undefined || !isSameValue(versions.initial, expected) || !isThere(0))
+  if (versions.initialValue === undefined || !isSameValue(versions.initialValue, expected) || !isThere(0))
     return undefined;
   return {
     pattern: 'wrong mismatch',

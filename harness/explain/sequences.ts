@@ -20,13 +20,13 @@ export interface Sequence {
 }
 
 export interface AppendHistory {
-  readonly last: ObservedOperation;
+  readonly failingOperation: ObservedOperation;
   /** All append operations. The `value` of each is the appended element. */
   readonly appends: readonly ObservedOperation[];
   /** All operations that may have replaced the whole sequence. */
   readonly resets: readonly ObservedOperation[];
-  /** Returns the sequence that `act` read, or undefined if `act` is not a read. */
-  sequenceReadBy(act: ObservedOperation): Sequence | undefined;
+  /** Returns the sequence that `operation` read, or undefined if `operation` is not a read. */
+  sequenceReadBy(operation: ObservedOperation): Sequence | undefined;
   readonly operations: readonly ObservedOperation[];
   /** Returns the position of an appended element, if the append reported one. */
   positionOf?(adder: ObservedOperation): number | undefined;
@@ -35,7 +35,7 @@ export interface AppendHistory {
 }
 
 export function explainSequence(growth: AppendHistory): ViolationText | undefined {
-  const seen = growth.sequenceReadBy(growth.last);
+  const seen = growth.sequenceReadBy(growth.failingOperation);
   if (seen === undefined) return undefined;
   return (
     explainUnappendedElement(seen, growth) ??
@@ -49,11 +49,11 @@ export function explainSequence(growth: AppendHistory): ViolationText | undefine
 /** Detects an element that was never appended, was appended only later, or whose append failed. */
 function explainUnappendedElement(
   { pieces }: Sequence,
-  { last, appends }: AppendHistory,
+  { failingOperation, appends }: AppendHistory,
 ): ViolationText | undefined {
   const byPiece = groupByValue(appends);
   for (const piece of pieces) {
-    const origin = explainImpossibleOrigin(byPiece.get(canonicalText(piece)) ?? [], last, {
+    const origin = explainImpossibleOrigin(byPiece.get(canonicalText(piece)) ?? [], failingOperation, {
       verb: 'appended',
       noun: 'value',
       explainNeverAdded: () => ({
@@ -74,15 +74,21 @@ function explainUnappendedElement(
 
 function explainDuplicateAppend(
   { pieces }: Sequence,
-  { last, appends: adders }: AppendHistory,
+  { failingOperation, appends: adders }: AppendHistory,
 ): ViolationText | undefined {
-  const held = new Map<string, number>();
-  for (const piece of pieces) held.set(canonicalText(piece), (held.get(canonicalText(piece)) ?? 0) + 1);
-  const asked = groupByValue(adders.filter((act) => mayTakeEffect(act) && act.op < last.end));
+  const pieceCounts = new Map<string, number>();
+  for (const piece of pieces)
+    pieceCounts.set(canonicalText(piece), (pieceCounts.get(canonicalText(piece)) ?? 0) + 1);
+  const appendsByValue = groupByValue(
+    adders.filter((operation) => mayTakeEffect(operation) && operation.op < failingOperation.end),
+  );
   for (const piece of pieces) {
-    const [count, appends] = [held.get(canonicalText(piece))!, asked.get(canonicalText(piece)) ?? []];
+    const [count, appends] = [
+      pieceCounts.get(canonicalText(piece))!,
+      appendsByValue.get(canonicalText(piece)) ?? [],
+    ];
     if (count <= appends.length) continue;
-    const bound = appends.every((act) => act.end < last.end) ? '' : 'at most ';
+    const bound = appends.every((operation) => operation.end < failingOperation.end) ? '' : 'at most ';
     const sentence = `The result contains ${displayValue(piece)} ${formatTimes(count)}, but it had been appended ${bound}${formatTimes(appends.length)}.`;
     return { pattern: 'duplicate append', sentences: [sentence] };
   }
@@ -91,107 +97,123 @@ function explainDuplicateAppend(
 
 /** Detects a missing element whose append was acknowledged before the read began. */
 function explainMissingAppend({ pieces, from }: Sequence, growth: AppendHistory): ViolationText | undefined {
-  const { last, appends } = growth;
-  const held = new Set(pieces.map(canonicalText));
+  const { failingOperation, appends } = growth;
+  const readPieces = new Set(pieces.map(canonicalText));
   // A read from an offset need not contain an element, unless the append reported a position in that range.
-  const isAsked = (act: ObservedOperation): boolean => from === 0 || (growth.positionOf?.(act) ?? -1) >= from;
+  const isAsked = (operation: ObservedOperation): boolean =>
+    from === 0 || (growth.positionOf?.(operation) ?? -1) >= from;
   const lost = lastCompleted(
     appends.filter(
-      (act) =>
-        act.outcome === 'ok' &&
-        isBefore(act, last) &&
-        isAsked(act) &&
-        !held.has(canonicalText(act.value)) &&
-        cannotBeOverwrittenSince(act, growth),
+      (operation) =>
+        operation.outcome === 'ok' &&
+        isBefore(operation, failingOperation) &&
+        isAsked(operation) &&
+        !readPieces.has(canonicalText(operation.value)) &&
+        cannotBeOverwrittenSince(operation, growth),
     ),
   );
   if (lost === undefined) return undefined;
   const loss = growth.describeLoss?.(lost);
   // If the same value was appended more than once, a later read may show another copy instead of the missing one.
   const isUnique = appends.every(
-    (act) => act === lost || !mayTakeEffect(act) || !isSameValue(act.value, lost.value),
+    (operation) =>
+      operation === lost || !mayTakeEffect(operation) || !isSameValue(operation.value, lost.value),
   );
   const isLate =
     isUnique &&
     growth.operations.some(
-      (act) => isBefore(last, act) && containsPiece(growth.sequenceReadBy(act), lost.value),
+      (operation) =>
+        isBefore(failingOperation, operation) && containsPiece(growth.sequenceReadBy(operation), lost.value),
     );
-  return missedAppend(lost, last, loss, isLate);
+  return missedAppend(lost, failingOperation, loss, isLate);
 }
 
 /** `loss` is the sentence that says why the append is lost, if it is. */
 export function missedAppend(
   append: ObservedOperation,
-  last: ObservedOperation,
+  failingOperation: ObservedOperation,
   loss: string | undefined,
   isLate = false,
 ): ViolationText {
   return {
     pattern: loss === undefined ? 'stale read' : 'lost write',
     sentences: [
-      `The result does not include ${describeOperation(append)}, ${describeAcknowledgement(append, last)}.`,
+      `The result does not include ${describeOperation(append)}, ${describeAcknowledgement(append, failingOperation)}.`,
       ...(loss === undefined ? [] : [loss]),
       ...(isLate ? ['A later read contains it, so it was delayed, not lost.'] : []),
     ],
   };
 }
 
-function containsPiece(seen: Sequence | undefined, piece: Json): boolean {
-  return seen?.pieces.some((held) => isSameValue(held, piece)) === true;
+function containsPiece(seenSequence: Sequence | undefined, piece: Json): boolean {
+  return seenSequence?.pieces.some((readPiece) => isSameValue(readPiece, piece)) === true;
 }
 
-/** Returns whether no operation can have replaced the sequence between `act` and the end of the last read. */
-function cannotBeOverwrittenSince(act: ObservedOperation, { last, resets }: AppendHistory): boolean {
+/** Returns whether no operation can have replaced the sequence between `operation` and the end of the last read. */
+function cannotBeOverwrittenSince(
+  operation: ObservedOperation,
+  { failingOperation, resets }: AppendHistory,
+): boolean {
   return resets.every(
-    (reset) => reset === act || !mayTakeEffect(reset) || isBefore(reset, act) || reset.op > last.end,
+    (reset) =>
+      reset === operation ||
+      !mayTakeEffect(reset) ||
+      isBefore(reset, operation) ||
+      reset.op > failingOperation.end,
   );
 }
 
 /** Detects an element that precedes another element that was appended earlier. */
 function explainWrongOrder({ pieces }: Sequence, { appends }: AppendHistory): ViolationText | undefined {
-  const once = new Map(
+  const uniqueAppends = new Map(
     [...groupByValue(appends)].flatMap(([text, all]) => (all.length === 1 ? [[text, all[0]!] as const] : [])),
   );
   // The last-invoked append among the elements so far. No later element's append may have ended before that invocation.
   let newest: ObservedOperation | undefined;
   for (const piece of pieces) {
-    const act = once.get(canonicalText(piece));
-    if (act === undefined) continue;
-    if (newest !== undefined && isBefore(act, newest)) {
+    const operation = uniqueAppends.get(canonicalText(piece));
+    if (operation === undefined) continue;
+    if (newest !== undefined && isBefore(operation, newest)) {
       return {
         pattern: 'wrong order',
         sentences: [
-          `${displayValue(newest.value)} precedes ${displayValue(act.value)}, but was appended after it: ${describeOperation(act)} completed before ${describeOperation(newest)} began.`,
+          `${displayValue(newest.value)} precedes ${displayValue(operation.value)}, but was appended after it: ${describeOperation(operation)} completed before ${describeOperation(newest)} began.`,
         ],
       };
     }
-    if (newest === undefined || act.op > newest.op) newest = act;
+    if (newest === undefined || operation.op > newest.op) newest = operation;
   }
   return undefined;
 }
 
 /** Detects two reads that disagree at a position, or a later read that is shorter than an earlier one. */
-function explainDivergentReads(seen: Sequence, growth: AppendHistory): ViolationText | undefined {
-  const { last, operations, resets } = growth;
+function explainDivergentReads(seenSequence: Sequence, growth: AppendHistory): ViolationText | undefined {
+  const { failingOperation, operations, resets } = growth;
   if (resets.some(mayTakeEffect)) return undefined;
-  for (const act of operations.toReversed()) {
-    const other = act === last || act.op > last.end ? undefined : growth.sequenceReadBy(act);
+  for (const operation of operations.toReversed()) {
+    const other =
+      operation === failingOperation || operation.op > failingOperation.end
+        ? undefined
+        : growth.sequenceReadBy(operation);
     if (other === undefined) continue;
-    const start = Math.max(seen.from, other.from);
-    const end = Math.min(seen.from + seen.pieces.length, other.from + other.pieces.length);
+    const start = Math.max(seenSequence.from, other.from);
+    const end = Math.min(seenSequence.from + seenSequence.pieces.length, other.from + other.pieces.length);
     for (let at = start; at < end; at++) {
-      const [here, there] = [seen.pieces[at - seen.from]!, other.pieces[at - other.from]!];
-      if (isSameValue(here, there)) continue;
-      const sentence = `At the position where this read has ${displayValue(here)}, ${describeProcess(act)} read ${displayValue(there)}. Appends never change earlier content, so both reads cannot be right.`;
+      const [ownPiece, otherPiece] = [
+        seenSequence.pieces[at - seenSequence.from]!,
+        other.pieces[at - other.from]!,
+      ];
+      if (isSameValue(ownPiece, otherPiece)) continue;
+      const sentence = `At the position where this read has ${displayValue(ownPiece)}, ${describeProcess(operation)} read ${displayValue(otherPiece)}. Appends never change earlier content, so both reads cannot be right.`;
       return { pattern: 'disagreement', sentences: [sentence] };
     }
-    const isShorter = seen.from + seen.pieces.length < other.from + other.pieces.length;
-    if (other.pieces.length === 0 || !isShorter || !isBefore(act, last)) continue;
-    const next = other.pieces[Math.max(0, seen.from + seen.pieces.length - other.from)]!;
+    const isShorter = seenSequence.from + seenSequence.pieces.length < other.from + other.pieces.length;
+    if (other.pieces.length === 0 || !isShorter || !isBefore(operation, failingOperation)) continue;
+    const next = other.pieces[Math.max(0, seenSequence.from + seenSequence.pieces.length - other.from)]!;
     return {
       pattern: 'order flip',
       sentences: [
-        `${displayValue(next)} had already been read by ${describeProcess(act)}, which completed before this read began. Appended content is never removed.`,
+        `${displayValue(next)} had already been read by ${describeProcess(operation)}, which completed before this read began. Appended content is never removed.`,
       ],
     };
   }
@@ -202,11 +224,11 @@ function groupByValue(
   adders: readonly ObservedOperation[],
 ): ReadonlyMap<string, readonly ObservedOperation[]> {
   const groups = new Map<string, ObservedOperation[]>();
-  for (const act of adders) {
-    const text = canonicalText(act.value);
+  for (const operation of adders) {
+    const text = canonicalText(operation.value);
     const group = groups.get(text);
-    if (group === undefined) groups.set(text, [act]);
-    else group.push(act);
+    if (group === undefined) groups.set(text, [operation]);
+    else group.push(operation);
   }
   return groups;
 }

@@ -14,22 +14,26 @@ import {
 } from './phrases.ts';
 import { isSameValue, formatValueList, displayValue, canonicalText } from './value.ts';
 
-export function explainSet({ last, operations }: ViolationInput): ViolationText | undefined {
-  if (last.f === 'contains') {
-    return last.result === true
-      ? explainUnexpectedElement([last.value], last, operations)
-      : explainMissingElement(new Set(), last, operations, [last.value]);
+export function explainSet({ failingOperation, operations }: ViolationInput): ViolationText | undefined {
+  if (failingOperation.f === 'contains') {
+    return failingOperation.result === true
+      ? explainUnexpectedElement([failingOperation.value], failingOperation, operations)
+      : explainMissingElement(new Set(), failingOperation, operations, [failingOperation.value]);
   }
-  if (last.f !== 'read') return undefined;
-  const elements = isList(last.result) ? last.result : last.result === null ? [] : undefined;
+  if (failingOperation.f !== 'read') return undefined;
+  const elements = isList(failingOperation.result)
+    ? failingOperation.result
+    : failingOperation.result === null
+      ? []
+      : undefined;
   if (elements === undefined)
     return { pattern: 'no set', sentences: ['The result is not a list of elements.'] };
-  const held = new Set(elements.map(canonicalText));
+  const readElements = new Set(elements.map(canonicalText));
   return (
     explainDuplicateElement(elements) ??
-    explainUnexpectedElement(elements, last, operations) ??
-    explainMissingElement(held, last, operations) ??
-    explainIncomparableReads(held, last, operations)
+    explainUnexpectedElement(elements, failingOperation, operations) ??
+    explainMissingElement(readElements, failingOperation, operations) ??
+    explainIncomparableReads(readElements, failingOperation, operations)
   );
 }
 
@@ -37,23 +41,25 @@ function explainDuplicateElement(elements: readonly Json[]): ViolationText | und
   const counts = new Map<string, number>();
   for (const element of elements)
     counts.set(canonicalText(element), (counts.get(canonicalText(element)) ?? 0) + 1);
-  const twice = elements.find((element) => counts.get(canonicalText(element))! > 1);
-  if (twice === undefined) return undefined;
-  const sentence = `The result contains ${displayValue(twice)} ${formatTimes(counts.get(canonicalText(twice))!)}, but a set cannot contain duplicates.`;
+  const duplicate = elements.find((element) => counts.get(canonicalText(element))! > 1);
+  if (duplicate === undefined) return undefined;
+  const sentence = `The result contains ${displayValue(duplicate)} ${formatTimes(counts.get(canonicalText(duplicate))!)}, but a set cannot contain duplicates.`;
   return { pattern: 'duplicate element', sentences: [sentence] };
 }
 
 /** Detects an element that is present but cannot be. */
 function explainUnexpectedElement(
   elements: readonly Json[],
-  last: ObservedOperation,
-  acts: readonly ObservedOperation[],
+  failingOperation: ObservedOperation,
+  operations: readonly ObservedOperation[],
 ): ViolationText | undefined {
-  const byElement = changesOf(acts);
-  const added = acts.filter((act) => act.f === 'add' && mayTakeEffect(act)).map(({ value }) => value);
+  const byElement = changesOf(operations);
+  const added = operations
+    .filter((operation) => operation.f === 'add' && mayTakeEffect(operation))
+    .map(({ value }) => value);
   for (const element of elements) {
     const { adds = [], removes = [] } = byElement.get(canonicalText(element)) ?? {};
-    const origin = explainImpossibleOrigin(adds, last, {
+    const origin = explainImpossibleOrigin(adds, failingOperation, {
       verb: 'added',
       noun: 'element',
       explainNeverAdded: () => ({
@@ -62,17 +68,22 @@ function explainUnexpectedElement(
       }),
     });
     if (origin !== undefined) return origin;
-    const may = adds.filter((act) => act.op < last.end && mayTakeEffect(act));
-    const gone = lastCompleted(
+    const possibleAdds = adds.filter(
+      (operation) => operation.op < failingOperation.end && mayTakeEffect(operation),
+    );
+    const lastRemoval = lastCompleted(
       removes.filter(
-        (act) => act.outcome === 'ok' && isBefore(act, last) && may.every((add) => isBefore(add, act)),
+        (operation) =>
+          operation.outcome === 'ok' &&
+          isBefore(operation, failingOperation) &&
+          possibleAdds.every((add) => isBefore(add, operation)),
       ),
     );
-    if (gone !== undefined) {
+    if (lastRemoval !== undefined) {
       return {
         pattern: 'removed element',
         sentences: [
-          `${displayValue(element)} had been removed by ${describeOperation(gone)}, ${describeAcknowledgement(gone, last)}, and was not added again in between.`,
+          `${displayValue(element)} had been removed by ${describeOperation(lastRemoval)}, ${describeAcknowledgement(lastRemoval, failingOperation)}, and was not added again in between.`,
         ],
       };
     }
@@ -80,30 +91,33 @@ function explainUnexpectedElement(
   return undefined;
 }
 
-/** Detects elements that are missing but must be present. If `asked` is given, only those elements are checked. */
+/** Detects elements that are missing but must be present. If `queriedElements` is given, only those elements are checked. */
 function explainMissingElement(
-  held: ReadonlySet<string>,
-  last: ObservedOperation,
-  acts: readonly ObservedOperation[],
-  asked?: readonly Json[],
+  readElements: ReadonlySet<string>,
+  failingOperation: ObservedOperation,
+  operations: readonly ObservedOperation[],
+  queriedElements?: readonly Json[],
 ): ViolationText | undefined {
   const missing: ObservedOperation[] = [];
-  for (const { adds, removes } of changesOf(acts).values()) {
+  for (const { adds, removes } of changesOf(operations).values()) {
     const { value } = (adds[0] ?? removes[0])!;
     if (
-      held.has(canonicalText(value)) ||
-      (asked !== undefined && !asked.some((one) => isSameValue(one, value)))
+      readElements.has(canonicalText(value)) ||
+      (queriedElements !== undefined && !queriedElements.some((one) => isSameValue(one, value)))
     )
       continue;
-    const sure = lastCompleted(
+    const certainAdd = lastCompleted(
       adds.filter(
-        (act) =>
-          act.outcome === 'ok' &&
-          isBefore(act, last) &&
-          removes.every((remove) => !mayTakeEffect(remove) || isBefore(remove, act) || remove.op > last.end),
+        (operation) =>
+          operation.outcome === 'ok' &&
+          isBefore(operation, failingOperation) &&
+          removes.every(
+            (remove) =>
+              !mayTakeEffect(remove) || isBefore(remove, operation) || remove.op > failingOperation.end,
+          ),
       ),
     );
-    if (sure !== undefined) missing.push(sure);
+    if (certainAdd !== undefined) missing.push(certainAdd);
   }
   const act = lastCompleted(missing);
   if (act !== undefined) {
@@ -111,53 +125,54 @@ function explainMissingElement(
       missing.length > 1
         ? [`In total, the result lacks ${formatValueList(missing.map(({ value }) => value))}.`]
         : [];
-    const again = acts.find((one) => isBefore(last, one) && sawElement(one, act.value));
+    const laterRead = operations.find((one) => isBefore(failingOperation, one) && sawElement(one, act.value));
     // If the element was added again, the later read may have seen the second add instead.
-    const isAddedAgain = acts.some(
+    const isAddedAgain = operations.some(
       (one) =>
         one !== act &&
         one.f === 'add' &&
         mayTakeEffect(one) &&
         isSameValue(one.value, act.value) &&
-        one.op < (again?.end ?? -1),
+        one.op < (laterRead?.end ?? -1),
     );
     return {
-      pattern: again ? 'stale read' : 'lost element',
+      pattern: laterRead ? 'stale read' : 'lost element',
       sentences: [
-        `${displayValue(act.value)} had been added by ${describeOperation(act)}, ${describeAcknowledgement(act, last)}, and no operation removed it in between.`,
+        `${displayValue(act.value)} had been added by ${describeOperation(act)}, ${describeAcknowledgement(act, failingOperation)}, and no operation removed it in between.`,
         ...others,
-        ...(again && !isAddedAgain
+        ...(laterRead && !isAddedAgain
           ? [`A later read has ${displayValue(act.value)} again, so it was delayed, not lost.`]
           : []),
       ],
     };
   }
-  return explainVanishedElement(held, last, acts, asked);
+  return explainVanishedElement(readElements, failingOperation, operations, queriedElements);
 }
 
 /** Detects a missing element that was observed earlier and not removed since. */
 function explainVanishedElement(
-  held: ReadonlySet<string>,
-  last: ObservedOperation,
-  acts: readonly ObservedOperation[],
-  asked: readonly Json[] | undefined,
+  readElements: ReadonlySet<string>,
+  failingOperation: ObservedOperation,
+  operations: readonly ObservedOperation[],
+  queriedElements: readonly Json[] | undefined,
 ): ViolationText | undefined {
-  const byElement = changesOf(acts);
-  for (const act of acts.toReversed()) {
-    if (!isBefore(act, last)) continue;
-    const seen = elementsSeenBy(act).find(
+  const byElement = changesOf(operations);
+  for (const operation of operations.toReversed()) {
+    if (!isBefore(operation, failingOperation)) continue;
+    const seen = elementsSeenBy(operation).find(
       (element) =>
-        !held.has(canonicalText(element)) &&
-        (asked === undefined || asked.some((one) => isSameValue(one, element))) &&
+        !readElements.has(canonicalText(element)) &&
+        (queriedElements === undefined || queriedElements.some((one) => isSameValue(one, element))) &&
         (byElement.get(canonicalText(element))?.removes ?? []).every(
-          (remove) => !mayTakeEffect(remove) || isBefore(remove, act) || remove.op > last.end,
+          (remove) =>
+            !mayTakeEffect(remove) || isBefore(remove, operation) || remove.op > failingOperation.end,
         ),
     );
     if (seen === undefined) continue;
     return {
       pattern: 'order flip',
       sentences: [
-        `${displayValue(seen)} had been seen in the set by ${describeProcess(act)}, and no operation removed it in between.`,
+        `${displayValue(seen)} had been seen in the set by ${describeProcess(operation)}, and no operation removed it in between.`,
       ],
     };
   }
@@ -166,22 +181,28 @@ function explainVanishedElement(
 
 /** Detects two reads that each have an element the other lacks, although nothing was removed. */
 function explainIncomparableReads(
-  held: ReadonlySet<string>,
-  last: ObservedOperation,
-  acts: readonly ObservedOperation[],
+  readElements: ReadonlySet<string>,
+  failingOperation: ObservedOperation,
+  operations: readonly ObservedOperation[],
 ): ViolationText | undefined {
-  if (acts.some((act) => act.f === 'remove' && mayTakeEffect(act))) return undefined;
-  for (const act of acts.toReversed()) {
-    if (act === last || act.op > last.end || act.f !== 'read' || act.outcome !== 'ok') continue;
-    const theirs = elementsSeenBy(act);
-    const other = new Set(theirs.map(canonicalText));
-    const onlyThere = theirs.find((element) => !held.has(canonicalText(element)));
-    const onlyHere = elementsSeenBy(last).find((element) => !other.has(canonicalText(element)));
+  if (operations.some((operation) => operation.f === 'remove' && mayTakeEffect(operation))) return undefined;
+  for (const operation of operations.toReversed()) {
+    if (
+      operation === failingOperation ||
+      operation.op > failingOperation.end ||
+      operation.f !== 'read' ||
+      operation.outcome !== 'ok'
+    )
+      continue;
+    const otherElements = elementsSeenBy(operation);
+    const other = new Set(otherElements.map(canonicalText));
+    const onlyThere = otherElements.find((element) => !readElements.has(canonicalText(element)));
+    const onlyHere = elementsSeenBy(failingOperation).find((element) => !other.has(canonicalText(element)));
     if (onlyThere === undefined || onlyHere === undefined) continue;
     return {
       pattern: 'disagreement',
       sentences: [
-        `The result contains ${displayValue(onlyHere)} without ${displayValue(onlyThere)}, but ${describeProcess(act)} read ${displayValue(onlyThere)} without ${displayValue(onlyHere)}. Nothing was removed, so whichever read came second must have both.`,
+        `The result contains ${displayValue(onlyHere)} without ${displayValue(onlyThere)}, but ${describeProcess(operation)} read ${displayValue(onlyThere)} without ${displayValue(onlyHere)}. Nothing was removed, so whichever read came second must have both.`,
       ],
     };
   }
@@ -194,8 +215,8 @@ function elementsSeenBy({ f, outcome, value, result }: ObservedOperation): reado
   return f === 'read' && isList(result) ? result : [];
 }
 
-function sawElement(act: ObservedOperation, element: Json): boolean {
-  return elementsSeenBy(act).some((one) => isSameValue(one, element));
+function sawElement(operation: ObservedOperation, element: Json): boolean {
+  return elementsSeenBy(operation).some((one) => isSameValue(one, element));
 }
 
 interface ElementChanges {
@@ -203,14 +224,14 @@ interface ElementChanges {
   readonly removes: ObservedOperation[];
 }
 
-function changesOf(acts: readonly ObservedOperation[]): ReadonlyMap<string, ElementChanges> {
+function changesOf(operations: readonly ObservedOperation[]): ReadonlyMap<string, ElementChanges> {
   const changes = new Map<string, ElementChanges>();
-  for (const act of acts) {
-    if (act.f !== 'add' && act.f !== 'remove') continue;
-    const text = canonicalText(act.value);
+  for (const operation of operations) {
+    if (operation.f !== 'add' && operation.f !== 'remove') continue;
+    const text = canonicalText(operation.value);
     let one = changes.get(text);
     if (one === undefined) changes.set(text, (one = { adds: [], removes: [] }));
-    (act.f === 'add' ? one.adds : one.removes).push(act);
+    (operation.f === 'add' ? one.adds : one.removes).push(operation);
   }
   return changes;
 }

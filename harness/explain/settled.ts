@@ -13,42 +13,56 @@ import { valueObservedBy } from './versions.ts';
 
 /** `changes` are all operations that may have changed the string. `resets` are those that replace the whole string. */
 export function explainSettledValue(
-  saw: Json,
-  { last, operations }: ViolationInput,
+  readValue: Json,
+  { failingOperation, operations }: ViolationInput,
   changes: readonly ObservedOperation[],
   resets: readonly ObservedOperation[],
 ): ViolationText | undefined {
   return (
-    explainByEarlierRead(saw, last, operations, changes) ??
-    explainByLastChange(saw, last, lastCompleted(settledWrites(changes, last))) ??
-    explainByLastOverwrite(saw, last, lastCompleted(settledWrites(resets, last)))
+    explainByEarlierRead(readValue, failingOperation, operations, changes) ??
+    explainByLastChange(
+      readValue,
+      failingOperation,
+      lastCompleted(settledWrites(changes, failingOperation)),
+    ) ??
+    explainByLastOverwrite(
+      readValue,
+      failingOperation,
+      lastCompleted(settledWrites(resets, failingOperation)),
+    )
   );
 }
 
-/** Returns the successful operations that began after all others in `all` had ended, and ended before `last` began. */
+/** Returns the successful operations that began after all others in `observedOperations` had ended, and ended before `failingOperation` began. */
 function settledWrites(
-  all: readonly ObservedOperation[],
-  last: ObservedOperation,
+  observedOperations: readonly ObservedOperation[],
+  failingOperation: ObservedOperation,
 ): readonly ObservedOperation[] {
-  const some = all.filter((act) => act !== last && mayTakeEffect(act) && act.op < last.end);
-  return some.filter(
-    (act) =>
-      act.outcome === 'ok' && isBefore(act, last) && some.every((one) => one === act || isBefore(one, act)),
+  const candidates = observedOperations.filter(
+    (operation) =>
+      operation !== failingOperation && mayTakeEffect(operation) && operation.op < failingOperation.end,
+  );
+  return candidates.filter(
+    (operation) =>
+      operation.outcome === 'ok' &&
+      isBefore(operation, failingOperation) &&
+      candidates.every((one) => one === operation || isBefore(one, operation)),
   );
 }
 
 function explainByEarlierRead(
-  saw: Json,
-  last: ObservedOperation,
-  acts: readonly ObservedOperation[],
+  readValue: Json,
+  failingOperation: ObservedOperation,
+  operations: readonly ObservedOperation[],
   changes: readonly ObservedOperation[],
 ): ViolationText | undefined {
-  const other = acts.findLast((act) => {
-    const seen = isBefore(act, last) && act.f !== 'cas' ? valueObservedBy(act) : undefined;
+  const other = operations.findLast((operation) => {
+    const seen =
+      isBefore(operation, failingOperation) && operation.f !== 'cas' ? valueObservedBy(operation) : undefined;
     return (
       seen !== undefined &&
-      !isSameValue(seen, saw) &&
-      changes.every((one) => !mayTakeEffect(one) || isBefore(one, act) || one.op > last.end)
+      !isSameValue(seen, readValue) &&
+      changes.every((one) => !mayTakeEffect(one) || isBefore(one, operation) || one.op > failingOperation.end)
     );
   });
   if (other === undefined) return undefined;
@@ -57,16 +71,16 @@ function explainByEarlierRead(
 }
 
 function explainByLastChange(
-  saw: Json,
-  last: ObservedOperation,
+  readValue: Json,
+  failingOperation: ObservedOperation,
   change: ObservedOperation | undefined,
 ): ViolationText | undefined {
   if (change === undefined || change.f === 'cas') return undefined;
   const { f, value } = change;
   const isLeft =
     f === 'append' && typeof value === 'string'
-      ? typeof saw === 'string' && saw.endsWith(value)
-      : isSameValue(saw, f === 'delete' ? null : value);
+      ? typeof readValue === 'string' && readValue.endsWith(value)
+      : isSameValue(readValue, f === 'delete' ? null : value);
   if (isLeft) return undefined;
   const left =
     f === 'append'
@@ -77,18 +91,18 @@ function explainByLastChange(
   return {
     pattern: 'stale read',
     sentences: [
-      `The last change was ${describeOperation(change)}, ${describeAcknowledgement(change, last)}; ${left}.`,
+      `The last change was ${describeOperation(change)}, ${describeAcknowledgement(change, failingOperation)}; ${left}.`,
     ],
   };
 }
 
 function explainByLastOverwrite(
-  saw: Json,
-  last: ObservedOperation,
+  readValue: Json,
+  failingOperation: ObservedOperation,
   reset: ObservedOperation | undefined,
 ): ViolationText | undefined {
   if (reset?.f !== 'put' || typeof reset.value !== 'string') return undefined;
-  if (typeof saw === 'string' && saw.startsWith(reset.value)) return undefined;
-  const sentence = `The last overwrite was ${describeOperation(reset)}, ${describeAcknowledgement(reset, last)}, so the value must start with ${displayValue(reset.value)}.`;
+  if (typeof readValue === 'string' && readValue.startsWith(reset.value)) return undefined;
+  const sentence = `The last overwrite was ${describeOperation(reset)}, ${describeAcknowledgement(reset, failingOperation)}, so the value must start with ${displayValue(reset.value)}.`;
   return { pattern: 'stale read', sentences: [sentence] };
 }

@@ -19,19 +19,20 @@ export interface FaultContext {
 
 export function faultContextOf(
   { operations, blocked }: CounterexampleDetails,
-  scene: ViolationContext,
+  violationContext: ViolationContext,
   leaderRole: string | undefined,
 ): FaultContext {
   const last = operations.find(({ invoke }) => invoke === blocked)!;
   const until = last.completed ?? last.invoked;
   const nodes = [...new Set(operations.flatMap(({ node }) => node ?? []))];
-  const faults = faultSentences(scene.faults, {
+  const faults = faultSentences(violationContext.faults, {
     from: Math.min(...operations.map(({ invoke }) => invoke)),
-    completed: last.complete ?? last.invoke,
+    completionIndex: last.complete ?? last.invoke,
     answeredBy: last.node ?? undefined,
     nodes,
   });
-  const split = leaderRole === undefined ? undefined : describeSplitBrain(until, nodes, scene, leaderRole);
+  const split =
+    leaderRole === undefined ? undefined : describeSplitBrain(until, nodes, violationContext, leaderRole);
   return {
     sentences: [...faults, ...(split === undefined ? [] : [split])],
     isSplitBrain: split !== undefined,
@@ -42,10 +43,10 @@ export function faultContextOf(
 function describeSplitBrain(
   time: number,
   nodes: readonly string[],
-  scene: ViolationContext,
+  violationContext: ViolationContext,
   role: string,
 ): string | undefined {
-  const leading = [...scene.reportedRolesAt(time, MAX_STATUS_AGE_NS)].filter(
+  const leading = [...violationContext.reportedRolesAt(time, MAX_STATUS_AGE_NS)].filter(
     ([, belief]) => belief.role === role,
   );
   const [newest, ...older] = leading.sort(([, a], [, b]) => b.term - a.term);

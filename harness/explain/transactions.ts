@@ -18,37 +18,40 @@ interface AccessesByRegister {
   readonly writes: ReadonlyMap<string, Json>;
   /** The first read that contradicts the transaction's own earlier write. */
   readonly inconsistentRead:
-    | { readonly register: string; readonly wrote: Json; readonly saw: Json }
+    | { readonly register: string; readonly writtenValue: Json; readonly readValue: Json }
     | undefined;
 }
 
 /** `initialOf` returns a register's initial value, or undefined if that is unknown. */
 export function explainTransaction(
-  { last, operations, context }: ViolationInput,
+  { failingOperation, operations, context }: ViolationInput,
   initialOf: (register: string) => Json | undefined,
 ): ViolationText | undefined {
-  const all = new Map(operations.map((act) => [act, accessesOf(act)]));
-  const { reads, inconsistentRead } = all.get(last)!;
+  const all = new Map(operations.map((operation) => [operation, accessesOf(operation)]));
+  const { reads, inconsistentRead } = all.get(failingOperation)!;
   if (inconsistentRead !== undefined) {
-    const sentence = `The transaction wrote ${displayValue(inconsistentRead.wrote)} to ${displayValue(inconsistentRead.register)}, and then read ${displayValue(inconsistentRead.saw)} from it.`;
+    const sentence = `The transaction wrote ${displayValue(inconsistentRead.writtenValue)} to ${displayValue(inconsistentRead.register)}, and then read ${displayValue(inconsistentRead.readValue)} from it.`;
     return { pattern: 'own write not seen', sentences: [sentence] };
   }
   const versionsOf = (register: string): Versions => ({
-    changes: operations.flatMap((act) =>
-      valueIn(all.get(act)!.writes, register).map((to) => ({ operation: act, newValue: to })),
+    changes: operations.flatMap((operation) =>
+      valueIn(all.get(operation)!.writes, register).map((to) => ({ operation, newValue: to })),
     ),
-    observations: operations.flatMap((act) =>
-      act.outcome === 'ok'
-        ? valueIn(all.get(act)!.reads, register).map((saw) => ({ operation: act, observedValue: saw }))
+    observations: operations.flatMap((operation) =>
+      operation.outcome === 'ok'
+        ? valueIn(all.get(operation)!.reads, register).map((readValue) => ({
+            operation,
+            observedValue: readValue,
+          }))
         : [],
     ),
-    initial: initialOf(register),
+    initialValue: initialOf(register),
   });
   // Try null reads last, because null can also mean that the register was not read.
   const seen = [...reads].sort(([, a], [, b]) => Number(a === null) - Number(b === null));
-  for (const [register, saw] of seen) {
+  for (const [register, readValue] of seen) {
     const finding = explainObservation(
-      { operation: last, observedValue: saw },
+      { operation: failingOperation, observedValue: readValue },
       versionsOf(register),
       context,
     );
@@ -56,33 +59,40 @@ export function explainTransaction(
     const [first, ...rest] = finding.sentences;
     return {
       pattern: finding.pattern,
-      sentences: [`It read ${displayValue(saw)} from ${displayValue(register)}. ${first}`, ...rest],
+      sentences: [`It read ${displayValue(readValue)} from ${displayValue(register)}. ${first}`, ...rest],
     };
   }
-  return explainFracturedRead(last, seen, versionsOf, all);
+  return explainFracturedRead(failingOperation, seen, versionsOf, all);
 }
 
-/** Detects a fractured read: `last` saw one write of a transaction, but an older value in place of another write. */
+/** Detects a fractured read: `failingOperation` saw one write of a transaction, but an older value in place of another write. */
 function explainFracturedRead(
-  last: ObservedOperation,
+  failingOperation: ObservedOperation,
   seen: readonly (readonly [string, Json])[],
   versionsOf: (register: string) => Versions,
   all: ReadonlyMap<ObservedOperation, AccessesByRegister>,
 ): ViolationText | undefined {
-  for (const [register, saw] of seen) {
+  for (const [register, readValue] of seen) {
     const versions = versionsOf(register);
-    const makers = possibleWriters(saw, versions, last);
+    const makers = possibleWriters(readValue, versions, failingOperation);
     const [maker] = makers;
-    if (makers.length !== 1 || versions.initial === undefined || isSameValue(saw, versions.initial)) continue;
+    if (
+      makers.length !== 1 ||
+      versions.initialValue === undefined ||
+      isSameValue(readValue, versions.initialValue)
+    )
+      continue;
     for (const [other, found] of seen) {
-      const [wrote] = valueIn(all.get(maker!.operation)!.writes, other);
-      if (other === register || wrote === undefined || isSameValue(wrote, found)) continue;
-      const older = possibleWriters(found, versionsOf(other), last).map(({ operation }) => operation);
+      const [writtenValue] = valueIn(all.get(maker!.operation)!.writes, other);
+      if (other === register || writtenValue === undefined || isSameValue(writtenValue, found)) continue;
+      const older = possibleWriters(found, versionsOf(other), failingOperation).map(
+        ({ operation }) => operation,
+      );
       if (latestCompletionIndex(older) >= maker!.operation.op) continue;
       return {
         pattern: 'fractured read',
         sentences: [
-          `It saw only part of ${describeOperation(maker!.operation)}, which wrote ${displayValue(saw)} to ${displayValue(register)} and ${displayValue(wrote)} to ${displayValue(other)}: from ${displayValue(other)} it read an older value (${displayValue(found)}).`,
+          `It saw only part of ${describeOperation(maker!.operation)}, which wrote ${displayValue(readValue)} to ${displayValue(register)} and ${displayValue(writtenValue)} to ${displayValue(other)}: from ${displayValue(other)} it read an older value (${displayValue(found)}).`,
         ],
       };
     }
@@ -99,11 +109,12 @@ function accessesOf({ f, key, value, result, outcome }: ObservedOperation): Acce
   const reads = new Map<string, Json>();
   const writes = new Map<string, Json>();
   let inconsistentRead: AccessesByRegister['inconsistentRead'];
-  const read = (register: string, saw: Json): void => {
-    const wrote = writes.get(register);
-    if (wrote === undefined) {
-      if (!reads.has(register)) reads.set(register, saw);
-    } else if (!isSameValue(wrote, saw)) inconsistentRead ??= { register, wrote, saw };
+  const read = (register: string, readValue: Json): void => {
+    const writtenValue = writes.get(register);
+    if (writtenValue === undefined) {
+      if (!reads.has(register)) reads.set(register, readValue);
+    } else if (!isSameValue(writtenValue, readValue))
+      inconsistentRead ??= { register, writtenValue, readValue };
   };
   const isAnswered = outcome === 'ok';
   const steps = (isAnswered ? parseAccessSteps(result) : undefined) ?? parseAccessSteps(value);
@@ -129,7 +140,7 @@ function parseAccessSteps(value: Json): readonly Step[] | undefined {
 function entriesOf(f: string, value: Json): readonly Step[] {
   if (!isObject(value)) return [];
   const kind = f === 'write' ? 'write' : 'read';
-  return Object.entries(value).map(([key, held]): Step => ({ f: kind, key, value: held }));
+  return Object.entries(value).map(([key, memberValue]): Step => ({ f: kind, key, value: memberValue }));
 }
 
 function nameOf(register: Json): string {

@@ -12,7 +12,7 @@ export function canonicalText(value: Json): string {
   const names = Object.entries(value as { readonly [name: string]: Json }).sort(([a], [b]) =>
     a < b ? -1 : 1,
   );
-  return `{${names.map(([name, held]) => `${JSON.stringify(name)}:${canonicalText(held)}`).join(',')}}`;
+  return `{${names.map(([name, memberValue]) => `${JSON.stringify(name)}:${canonicalText(memberValue)}`).join(',')}}`;
 }
 
 export function isSameValue(a: Json, b: Json): boolean {

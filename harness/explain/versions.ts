@@ -19,20 +19,23 @@ export interface ValueObservation {
 export interface Versions {
   readonly changes: readonly ValueChange[];
   readonly observations: readonly ValueObservation[];
-  readonly initial: Json | undefined;
+  readonly initialValue: Json | undefined;
 }
 
-export function versionsOf(acts: readonly ObservedOperation[], initial: Json | undefined): Versions {
+export function versionsOf(
+  operations: readonly ObservedOperation[],
+  initialValue: Json | undefined,
+): Versions {
   return {
-    changes: acts.flatMap((act) => {
-      const to = valueWrittenBy(act);
-      return to === undefined ? [] : [{ operation: act, newValue: to }];
+    changes: operations.flatMap((operation) => {
+      const to = valueWrittenBy(operation);
+      return to === undefined ? [] : [{ operation, newValue: to }];
     }),
-    observations: acts.flatMap((act) => {
-      const saw = valueObservedBy(act);
-      return saw === undefined ? [] : [{ operation: act, observedValue: saw }];
+    observations: operations.flatMap((operation) => {
+      const readValue = valueObservedBy(operation);
+      return readValue === undefined ? [] : [{ operation, observedValue: readValue }];
     }),
-    initial,
+    initialValue,
   };
 }
 
@@ -49,17 +52,17 @@ function valueWrittenBy({ f, value }: ObservedOperation): Json | undefined {
   return f === 'delete' ? null : undefined;
 }
 
-/** Returns the other operations that may have written `value` by the time `last` ended. */
+/** Returns the other operations that may have written `value` by the time `failingOperation` ended. */
 export function possibleWriters(
   value: Json,
   { changes }: Versions,
-  last: ObservedOperation,
+  failingOperation: ObservedOperation,
 ): readonly ValueChange[] {
   return changes.filter(
     ({ operation, newValue }) =>
       isSameValue(newValue, value) &&
       mayTakeEffect(operation) &&
-      operation.op < last.end &&
-      operation !== last,
+      operation.op < failingOperation.end &&
+      operation !== failingOperation,
   );
 }

@@ -50,12 +50,12 @@ export class ViolationContext {
     return this.#faults.faults;
   }
 
-  /** Returns each node's latest status at `time`, unless that status is older than `within`. Both are in ns. */
-  reportedRolesAt(time: number, within: number): ReadonlyMap<string, ReportedRole> {
+  /** Returns each node's latest status at `time`, unless that status is older than `maxAge`. Both are in ns. */
+  reportedRolesAt(time: number, maxAge: number): ReadonlyMap<string, ReportedRole> {
     const last = new Map<string, ReportedRole>();
     for (const [node, beliefs] of this.#reportedRoles) {
       const belief = beliefs.findLast((one) => one.time <= time);
-      if (belief !== undefined && time - belief.time <= within) last.set(node, belief);
+      if (belief !== undefined && time - belief.time <= maxAge) last.set(node, belief);
     }
     return last;
   }

@@ -54,11 +54,12 @@ function searchResult(report: VerdictFields): CampaignResult | undefined {
 /** Returns what the campaign did not test, although its seeds were conclusive. */
 export function coverageWarnings({ tally }: Pick<ExplorationReport, 'tally'>): readonly string[] {
   const { seeds, crashed, hung, faultless = 0, offTarget = 0 } = tally;
-  const judged = seeds - crashed - hung;
-  if (judged === 0) return [];
-  if (faultless === judged) return ['no fault was injected, so the seeds say nothing about fault tolerance'];
+  const judgedCount = seeds - crashed - hung;
+  if (judgedCount === 0) return [];
+  if (faultless === judgedCount)
+    return ['no fault was injected, so the seeds say nothing about fault tolerance'];
   if (offTarget === 0) return [];
-  const where =
-    faultless + offTarget === judged ? '' : `in ${count(offTarget)} of ${plural(judged, 'seed')}, `;
-  return [`${where}no fault reached a node that clients depend on; set each fault's \`target\``];
+  const seedsText =
+    faultless + offTarget === judgedCount ? '' : `in ${count(offTarget)} of ${plural(judgedCount, 'seed')}, `;
+  return [`${seedsText}no fault reached a node that clients depend on; set each fault's \`target\``];
 }

@@ -22,10 +22,10 @@ export class Coverage {
   readonly #declaredMarks: { readonly [mark: string]: string };
   readonly #marks = new Map<string, { hits: number; seeds: number }>();
 
-  /** `known` maps the marks that the system declares to their descriptions. */
-  constructor(known: { readonly [mark: string]: string }) {
-    this.#declaredMarks = known;
-    for (const mark of Object.keys(known)) this.#marks.set(mark, { hits: 0, seeds: 0 });
+  /** `declaredMarks` maps the marks that the system declares to their descriptions. */
+  constructor(declaredMarks: { readonly [mark: string]: string }) {
+    this.#declaredMarks = declaredMarks;
+    for (const mark of Object.keys(declaredMarks)) this.#marks.set(mark, { hits: 0, seeds: 0 });
   }
 
   add(marks: { readonly [mark: string]: number }): void {
@@ -53,7 +53,7 @@ export class Coverage {
       .sort(rarestFirst);
   }
 
-  get reached(): number {
+  get reachedCount(): number {
     return [...this.#marks.values()].filter(({ seeds }) => seeds > 0).length;
   }
 

@@ -26,21 +26,21 @@ export function drawFaults(
   seed: number,
   lanes: number,
   space: FaultSpace,
-  scene: RunDimensions,
+  dimensions: RunDimensions,
   families = drawFamilies(space, randomStream(seed, 'explore', 'families')),
 ): NemesisEntry[] {
-  const first = drawCatchUpFaults(seed, lanes, space, scene);
+  const first = drawCatchUpFaults(seed, lanes, space, dimensions);
   // A single further lane at most, because more would rarely let the others make progress without the node.
   const others = first.length > 0 ? Math.min(1, lanes - 2) : lanes;
   const rest = Array.from({ length: others }, (_, lane) =>
-    drawLane(families, space, scene, randomStream(seed, 'explore', 'lane', lane)),
+    drawLane(families, space, dimensions, randomStream(seed, 'explore', 'lane', lane)),
   );
   return [...first, ...rest.flat()];
 }
 
 function drawFamilies({ families }: FaultSpace, random: Random): readonly FaultName[] {
-  const drawn = families.filter(() => chance(50, random));
-  return drawn.length > 0 ? drawn : [pick(families, random)];
+  const drawnFamilies = families.filter(() => chance(50, random));
+  return drawnFamilies.length > 0 ? drawnFamilies : [pick(families, random)];
 }
 
 /** Returns whether faults of a family stop nodes and start them again. */
@@ -77,12 +77,12 @@ export function drawCatchUpFaults(
     families.includes('partition') &&
     restarts.length > 0;
   if (!isAllowed || !chance(30, random)) return [];
-  const percent = (least: number, most: number): string =>
-    formatRoundedDuration((time * (least + random.int(most - least + 1))) / 100);
-  const once = { every: formatRoundedDuration(2 * time) };
+  const percent = (min: number, max: number): string =>
+    formatRoundedDuration((time * (min + random.int(max - min + 1))) / 100);
+  const singleOccurrence = { every: formatRoundedDuration(2 * time) };
   const names = Array.from({ length: nodes }, (_, index) => `n${index + 1}`);
   const absent = pick(names, random);
-  const restart = { fault: pick(restarts, random), after: percent(45, 55), for: '0s', ...once };
+  const restart = { fault: pick(restarts, random), after: percent(45, 55), for: '0s', ...singleOccurrence };
   const targets = chance(30, random) ? ['all'] : names.filter((name) => name !== absent);
   return [
     {
@@ -91,7 +91,7 @@ export function drawCatchUpFaults(
       target: absent,
       after: percent(5, 10),
       for: percent(55, 65),
-      ...once,
+      ...singleOccurrence,
     },
     ...targets.map((target) => ({ ...restart, target })),
   ].map((fields) => nemesisEntry(fields));
@@ -104,35 +104,35 @@ export function drawCatchUpFaults(
 export function drawLane(
   families: readonly FaultName[],
   space: FaultSpace,
-  scene: RunDimensions,
+  dimensions: RunDimensions,
   random: Random,
   on?: string,
 ): readonly NemesisEntry[] {
-  const able = families.filter((family) => isPossible(family, scene));
-  if (able.length === 0) return [];
-  const fault = pick(able, random);
+  const eligibleFamilies = families.filter((family) => isPossible(family, dimensions));
+  if (eligibleFamilies.length === 0) return [];
+  const fault = pick(eligibleFamilies, random);
   const trigger =
     on ?? (space.triggers.length > 0 && chance(40, random) ? pick(space.triggers, random) : undefined);
   const { mayBeAlways, mayBeInstant, takesEffectAtOnce } = faultDefinitions[fault].exploration;
-  const always = mayBeAlways === true && trigger === undefined && chance(25, random);
+  const isAlwaysActive = mayBeAlways === true && trigger === undefined && chance(25, random);
   // Stopping a node right after a reply reveals whether the node replied before the data was durable.
   const isAfterReply =
     space.program !== undefined && trigger === undefined && mayBeInstant === true && chance(20, random);
   const triggered = trigger !== undefined || isAfterReply;
   // A fault that only affects traffic must last long enough to affect a message.
-  const least = takesEffectAtOnce ? 1 : longestDelay(scene) * 4;
-  const timing = always
-    ? { always }
+  const minDuration = takesEffectAtOnce ? 1 : longestDelay(dimensions) * 4;
+  const timing = isAlwaysActive
+    ? { always: isAlwaysActive }
     : trigger !== undefined
-      ? drawMarkTiming(trigger, least, scene, random)
+      ? drawMarkTiming(trigger, minDuration, dimensions, random)
       : space.program === undefined
-        ? periodicTiming(least, scene, random)
-        : sparseTiming(scene, random, isAfterReply);
+        ? periodicTiming(minDuration, dimensions, random)
+        : sparseTiming(dimensions, random, isAfterReply);
   let parameters = drawParameters(fault, {
     space,
-    dimensions: scene,
+    dimensions,
     isTriggered: triggered,
-    always,
+    isAlwaysActive,
     random,
   });
   // Sometimes target all nodes: recovery differs when no running node is left to copy data from.
@@ -144,9 +144,9 @@ export function drawLane(
 }
 
 /** Returns whether the scene has enough nodes for the entry's shape and target, and enough time for it to start. */
-export function fitsRun({ timing, ...entry }: NemesisEntry, scene: RunDimensions): boolean {
-  const { nodes, time } = scene;
-  if (!isPossible(entry.fault, scene)) return false;
+export function fitsRun({ timing, ...entry }: NemesisEntry, dimensions: RunDimensions): boolean {
+  const { nodes, time } = dimensions;
+  if (!isPossible(entry.fault, dimensions)) return false;
   if (entry.fault === 'partition' && shapes[entry.shape].minNodes > nodes) return false;
   const target = 'target' in entry ? entry.target : undefined;
   if (typeof target === 'string' && (NODES_FOR_TARGET[target] ?? 1) > nodes) return false;
@@ -163,17 +163,26 @@ function latestStart({ after, every }: Extract<Timing, { kind: 'clock' }>): numb
 }
 
 /**
- * Generates periodic timing, from frequent short faults to rare long ones of at least `least` ms. The first fault
+ * Generates periodic timing, from frequent short faults to rare long ones of at least `minDuration` ms. The first fault
  * always starts within the run.
  */
-function periodicTiming(least: number, { time }: RunDimensions, random: Random): DrawnFields {
+function periodicTiming(minDuration: number, { time }: RunDimensions, random: Random): DrawnFields {
   const rarest = time / 3;
-  const every = logUniformInteger(Math.min(rarest, Math.max(20, time / 40, 2 * least)), rarest, random);
+  const interval = logUniformInteger(
+    Math.min(rarest, Math.max(20, time / 40, 2 * minDuration)),
+    rarest,
+    random,
+  );
   // Add jitter, so that lanes do not stay synchronized.
-  const [shortest, most] = [Math.max(2, Math.floor(every * 0.7)), Math.max(3, Math.ceil(every * 1.3))];
+  const [shortest, maxInterval] = [
+    Math.max(2, Math.floor(interval * 0.7)),
+    Math.max(3, Math.ceil(interval * 1.3)),
+  ];
   return {
-    every: { min: formatRoundedDuration(shortest), max: formatRoundedDuration(most) },
-    for: formatRoundedDuration(logUniformInteger(Math.max(least, shortest / 50), shortest * 0.8, random)),
+    every: { min: formatRoundedDuration(shortest), max: formatRoundedDuration(maxInterval) },
+    for: formatRoundedDuration(
+      logUniformInteger(Math.max(minDuration, shortest / 50), shortest * 0.8, random),
+    ),
     ...(chance(50, random) && { after: formatRoundedDuration(Math.floor(logUniform(0, time / 2, random))) }),
   };
 }
@@ -198,11 +207,16 @@ function needsRoles({ target, shape }: DrawnFields): boolean {
   return target === 'leader' || target === 'followers' || shape === 'isolate-leader';
 }
 
-function drawMarkTiming(mark: string, least: number, { time }: RunDimensions, random: Random): DrawnFields {
+function drawMarkTiming(
+  mark: string,
+  minDuration: number,
+  { time }: RunDimensions,
+  random: Random,
+): DrawnFields {
   return {
     on: mark,
     for: formatRoundedDuration(
-      logUniformInteger(Math.max(5, least), Math.max(10, time / 10, 2 * least), random),
+      logUniformInteger(Math.max(5, minDuration), Math.max(10, time / 10, 2 * minDuration), random),
     ),
     every: formatRoundedDuration(logUniformInteger(50, Math.max(100, time / 5), random)),
   };

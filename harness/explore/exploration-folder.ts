@@ -13,12 +13,12 @@ export class ExplorationFolder {
   readonly #name: string;
   #createdPath: string | undefined;
 
-  constructor(out: string, plan: string, first: number, start: Date) {
+  constructor(resultsFolder: string, plan: string, first: number, start: Date) {
     const stamp = start
       .toISOString()
       .replace(/\.\d+Z$/, 'Z')
       .replaceAll(':', '');
-    this.#parent = join(out, plan);
+    this.#parent = join(resultsFolder, plan);
     this.#name = `explored-${stamp}-${first}`;
   }
 

@@ -4,13 +4,13 @@ import { kindOf } from '../findings/finding.ts';
 import type { Plan } from '../plan/index.ts';
 import { MAX_SEEDS_IN_FLIGHT } from './seeds-in-flight.ts';
 import { explore, type ExploreOptions, type SeedRunner } from './explore.ts';
-import { catalogue, planFrom, SMALL } from './fixtures/plans.ts';
+import { catalogue, planFrom, SMALL_PLAN } from './fixtures/plans.ts';
 import type { JudgedSeed, SeedOutcome } from './outcome.ts';
 import { buildSpace } from './space.ts';
 
-const searchSpace = buildSpace(planFrom(SMALL), catalogue);
+const searchSpace = buildSpace(planFrom(SMALL_PLAN), catalogue);
 
-const judgedSeed = (more: Partial<JudgedSeed> = {}): JudgedSeed => ({
+const judgedSeed = (overrides: Partial<JudgedSeed> = {}): JudgedSeed => ({
   kind: 'judged',
   verdict: 'valid',
   findings: [],
@@ -19,7 +19,7 @@ const judgedSeed = (more: Partial<JudgedSeed> = {}): JudgedSeed => ({
   marks: {},
   virtual: 1000,
   events: 100,
-  ...more,
+  ...overrides,
 });
 const invalidSeed = (summary: string, checker = 'linearizable'): JudgedSeed =>
   judgedSeed({ verdict: 'invalid', findings: [{ checker, kind: kindOf(summary), summary }] });
@@ -31,7 +31,7 @@ interface ExplorationSetup {
 
 function setUpExploration(
   answer: (plan: Plan) => SeedOutcome | Promise<SeedOutcome>,
-  more: Partial<ExploreOptions> = {},
+  overrides: Partial<ExploreOptions> = {},
 ): ExplorationSetup {
   const plans: Plan[] = [];
   const runner: SeedRunner = {
@@ -43,7 +43,7 @@ function setUpExploration(
   };
   const options = {
     runner,
-    first: 100,
+    firstSeed: 100,
     seeds: 50,
     duration: Infinity,
     jobs: 4,
@@ -52,7 +52,7 @@ function setUpExploration(
     signal: new AbortController().signal,
     marks: { leader: 'was elected', never: 'is never reached' },
     save: ({ seed }: Plan) => `${seed}.yaml`,
-    ...more,
+    ...overrides,
   };
   return { plans, options };
 }
@@ -93,7 +93,11 @@ test('explore runs every seed once, each with its own variation of the plan', as
 });
 
 test('explore wraps seed numbers around at the end of their range', async () => {
-  const { plans, options } = setUpExploration(() => judgedSeed(), { first: 2 ** 32 - 2, seeds: 4, jobs: 1 });
+  const { plans, options } = setUpExploration(() => judgedSeed(), {
+    firstSeed: 2 ** 32 - 2,
+    seeds: 4,
+    jobs: 1,
+  });
   await explore(searchSpace, options);
   expect(plans.map(({ seed }) => seed)).toEqual([2 ** 32 - 2, 2 ** 32 - 1, 0, 1]);
 });
@@ -162,10 +166,10 @@ describe('failures', () => {
     const { options } = setUpExploration(({ seed }) =>
       seed % 2 ? judgedSeed({ verdict: 'unknown', undecided }) : judgedSeed(),
     );
-    const { tally, unknowns, failures } = await explore(searchSpace, options);
+    const { tally, unknownSeeds, failures } = await explore(searchSpace, options);
     expect(tally).toMatchObject({ valid: 25, unknown: 25 });
-    expect(unknowns.groups).toMatchObject([{ checker: 'non-vacuity', kind: '# ok ops', count: 25 }]);
-    expect(unknowns.groups[0]!.failures.map(({ seed }) => seed).slice(0, 3)).toEqual([101, 103, 105]);
+    expect(unknownSeeds.groups).toMatchObject([{ checker: 'non-vacuity', kind: '# ok ops', count: 25 }]);
+    expect(unknownSeeds.groups[0]!.failures.map(({ seed }) => seed).slice(0, 3)).toEqual([101, 103, 105]);
     expect(failures.count).toBe(0);
   });
 });
@@ -248,6 +252,6 @@ describe('steering', () => {
     const leader = coverage.marks.find(({ mark }) => mark === 'leader')!;
     expect(leader.seeds).toBe(50);
     expect(leader.hits).toBeGreaterThan(50);
-    expect(coverage.reached).toBe(coverage.size - 1);
+    expect(coverage.reachedCount).toBe(coverage.size - 1);
   });
 });

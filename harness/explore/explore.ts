@@ -15,7 +15,7 @@ import type { KnownSignatures } from '../findings/known.ts';
 import type { Plan } from '../plan/index.ts';
 import { Coverage } from './coverage.ts';
 import { Failures } from './failures.ts';
-import { onFallback } from './fallback.ts';
+import { planOnFallbackHost } from './fallback.ts';
 import { VariationCoverage } from './variation-coverage.ts';
 import { withoutPart } from './omissions.ts';
 import { folderOf, type JudgedSeed, type SeedOutcome } from './outcome.ts';
@@ -34,7 +34,7 @@ const MAX_FAILURES = 10_000;
 const MAX_INITIAL_CRASHES = 5;
 
 /** Maximum number of seeds listed per reason for an `unknown` verdict. */
-const MAX_UNKNOWN = 10;
+const MAX_UNKNOWN_SEEDS_PER_REASON = 10;
 
 const UNKNOWN_VERDICT_FINDING: Finding = { checker: 'verdict', kind: 'unknown', summary: 'unknown' };
 
@@ -46,7 +46,7 @@ export interface SeedRunner {
 export interface ExploreOptions {
   readonly runner: SeedRunner;
   /** The first of the consecutive seeds. */
-  readonly first: number;
+  readonly firstSeed: number;
   /** Maximum number of seeds across all shards. */
   readonly seeds: number;
   /** The shard to run. Defaults to all seeds. */
@@ -59,9 +59,9 @@ export interface ExploreOptions {
   /** Replaces the default steering. */
   readonly strategy?: Strategy;
   /** Number of seeds that may start before steering has learned from the first of them. Defaults to `MAX_SEEDS_IN_FLIGHT`. */
-  readonly lag?: number;
+  readonly steeringLag?: number;
   /** Signatures of the findings that do not fail the exploration. */
-  readonly known?: KnownSignatures;
+  readonly knownSignatures?: KnownSignatures;
   /** Removes a run folder that the results do not refer to. */
   readonly discard?: (folder: string) => void;
   /** Continue after a failure. */
@@ -74,7 +74,7 @@ export interface ExploreOptions {
   /** Called for each seed that ran on another host than its plan's. */
   readonly onFallback?: (fallback: NonNullable<JudgedSeed['fallback']>) => void;
   /** Called for each seed that ran without its `startup` faults, because its nodes did not become ready with them. */
-  readonly onFailedStart?: (seed: number, why: string) => void;
+  readonly onFailedStart?: (seed: number, reason: string) => void;
   /** Saves the plan of a failing seed and returns the file's path. */
   readonly save: (plan: Plan) => string;
   /** Returns the current time in ms. */
@@ -91,9 +91,9 @@ export interface ExplorationResult {
   readonly mutators: readonly MutatorResult[];
   readonly failures: Failures;
   /** Seeds with an `unknown` verdict, grouped by reason. */
-  readonly unknowns: Failures;
+  readonly unknownSeeds: Failures;
   /** Seeds with a finding that is known, or that the seed's variant expects. */
-  readonly known: Failures;
+  readonly knownFailures: Failures;
   readonly traits: TraitCounts;
 }
 
@@ -102,7 +102,7 @@ interface FinalFailure {
   readonly place: number;
   readonly candidate: Candidate;
   readonly outcome: FinishedSeed;
-  readonly triaged: Triage;
+  readonly triage: Triage;
 }
 
 interface StartedSeed {
@@ -113,16 +113,25 @@ interface StartedSeed {
 
 /** Rejects with `UnexplorableError` if a seed has no valid plan. */
 export async function explore(space: Space, options: ExploreOptions): Promise<ExplorationResult> {
-  const { runner, first, seeds, duration, jobs, steer, keepGoing, now = () => performance.now() } = options;
+  const {
+    runner,
+    firstSeed,
+    seeds,
+    duration,
+    jobs,
+    steer,
+    keepGoing,
+    now = () => performance.now(),
+  } = options;
   const { index, of } = options.shard ?? WHOLE_CAMPAIGN;
   const coverage = new Coverage(options.marks);
   const code = new ReachedCode();
-  const meetings = new VariationCoverage(space);
+  const variationCoverage = new VariationCoverage(space);
   const failures = new Failures();
-  const unknowns = new Failures(MAX_UNKNOWN);
-  const known = new Failures(MAX_UNKNOWN);
-  const traits = new TraitCounts(await createTraitExtractor(space, meetings), first, of);
-  const { lag = MAX_SEEDS_IN_FLIGHT, known: signatures = new Set() } = options;
+  const unknownSeeds = new Failures(MAX_UNKNOWN_SEEDS_PER_REASON);
+  const knownFailures = new Failures(MAX_UNKNOWN_SEEDS_PER_REASON);
+  const traits = new TraitCounts(await createTraitExtractor(space, variationCoverage), firstSeed, of);
+  const { steeringLag = MAX_SEEDS_IN_FLIGHT, knownSignatures: signatures = new Set() } = options;
   const search = new Search(space, signatures);
   const strategy = options.strategy ?? search;
   const stop = new AbortController();
@@ -140,35 +149,35 @@ export async function explore(space: Space, options: ExploreOptions): Promise<Ex
   const wake = (): void => {
     const woken = waiting;
     waiting = [];
-    for (const go of woken) go();
+    for (const resume of woken) resume();
   };
   signal.addEventListener('abort', wake, { once: true });
   // Avoid `AbortSignal.any` per seed: in Node 20 a signal keeps an entry for each derived signal, up to 2^24.
-  const abortRunning = (): void => running.forEach((own) => own.abort());
+  const abortRunning = (): void => running.forEach((seedController) => seedController.abort());
   options.signal.addEventListener('abort', abortRunning, { once: true });
 
-  const lane = async (): Promise<void> => {
+  const runSeedLoop = async (): Promise<void> => {
     for (;;) {
-      while (begun.length === lag && begun[0]!.outcome === undefined && !signal.aborted)
-        await new Promise<void>((go) => waiting.push(go));
+      while (begun.length === steeringLag && begun[0]!.outcome === undefined && !signal.aborted)
+        await new Promise<void>((resume) => waiting.push(resume));
       if (signal.aborted || next >= seeds || now() >= deadline) return;
-      if (begun.length === lag) learn(begun.shift()!);
+      if (begun.length === steeringLag) learn(begun.shift()!);
       const place = next;
-      const seed = (first + place) % SEED_RANGE;
+      const seed = (firstSeed + place) % SEED_RANGE;
       next += of;
       const candidate = steer ? strategy.candidateFor(seed) : freshCandidate(space, seed);
       const entry: StartedSeed = { candidate, outcome: undefined };
       if (steer) begun.push(entry);
-      const own = new AbortController();
-      running.set(place, own);
-      const outcome = await runner.run(candidate.plan, own.signal);
+      const seedController = new AbortController();
+      running.set(place, seedController);
+      const outcome = await runner.run(candidate.plan, seedController.signal);
       running.delete(place);
       entry.outcome = outcome;
       if (outcome.kind !== 'aborted') take(place, candidate, outcome);
       wake();
     }
   };
-  await Promise.all(Array.from({ length: Math.min(lag, Math.max(1, jobs)) }, lane));
+  await Promise.all(Array.from({ length: Math.min(steeringLag, Math.max(1, jobs)) }, runSeedLoop));
   signal.removeEventListener('abort', wake);
   options.signal.removeEventListener('abort', abortRunning);
   const [ending, ...later] = endings.sort((a, b) => a.place - b.place);
@@ -178,15 +187,15 @@ export async function explore(space: Space, options: ExploreOptions): Promise<Ex
     ending === undefined ? Infinity : begun.findIndex(({ candidate }) => candidate === ending.candidate);
   begun.slice(0, last + 1).forEach(learn);
   if (ending !== undefined) {
-    record(ending.candidate, ending.outcome, ending.triaged);
+    record(ending.candidate, ending.outcome, ending.triage);
     options.onSeed?.(results());
   }
   return results();
 
   function take(place: number, candidate: Candidate, outcome: FinishedSeed): void {
-    const triaged = triage(outcome, signatures, candidate.space.documented);
+    const triaged = triage(outcome, signatures, candidate.space.documentedFindings);
     if (!keepGoing && endsSearch(triaged)) {
-      endings.push({ place, candidate, outcome, triaged });
+      endings.push({ place, candidate, outcome, triage: triaged });
       return end(place);
     }
     record(candidate, outcome, triaged);
@@ -207,7 +216,7 @@ export async function explore(space: Space, options: ExploreOptions): Promise<Ex
   /** Stops starting seeds and aborts the running seeds after `place`. */
   function end(place: number): void {
     stop.abort();
-    for (const [other, own] of running) if (other > place) own.abort();
+    for (const [other, seedController] of running) if (other > place) seedController.abort();
   }
 
   function record(candidate: Candidate, outcome: FinishedSeed, triaged: Triage): void {
@@ -215,26 +224,31 @@ export async function explore(space: Space, options: ExploreOptions): Promise<Ex
       plan,
       space: { variants },
     } = candidate;
-    const judged = outcome.kind === 'judged' ? outcome : undefined;
+    const judgedSeed = outcome.kind === 'judged' ? outcome : undefined;
     tally = addToTally(tally, outcome, triaged.status);
-    if (judged !== undefined) {
-      if (judged.fallback !== undefined) options.onFallback?.(judged.fallback);
-      if (judged.omitted?.part === 'startup') options.onFailedStart?.(plan.seed, judged.omitted.why);
-      coverage.add(judged.marks);
-      traits.addBlocks(code.add(judged.code ?? []));
-      meetings.add(plan, judged.faults ?? [], variants);
-      traits.add(candidate, judged, triaged);
+    if (judgedSeed !== undefined) {
+      if (judgedSeed.fallback !== undefined) options.onFallback?.(judgedSeed.fallback);
+      if (judgedSeed.omitted?.part === 'startup') options.onFailedStart?.(plan.seed, judgedSeed.omitted.why);
+      coverage.add(judgedSeed.marks);
+      traits.addBlocks(code.add(judgedSeed.code ?? []));
+      variationCoverage.add(plan, judgedSeed.faults ?? [], variants);
+      traits.add(candidate, judgedSeed, triaged);
     }
     const seed = { seed: plan.seed, folder: folderOf(outcome), ...(variants && { variants }) };
-    const isRestarted = judged?.observed?.hasRestart === true;
+    const isRestarted = judgedSeed?.observed?.hasRestart === true;
     const add = (groups: Failures, causes: readonly Finding[], saved?: string): boolean =>
       causes.length > 0 && groups.add(causes, { ...seed, plan: saved }, groups === failures && isRestarted);
-    const hosted = judged?.fallback === undefined ? plan : onFallback(plan, judged.fallback.host);
-    const ran = judged?.omitted === undefined ? hosted : withoutPart(hosted, judged.omitted.part);
+    const hosted =
+      judgedSeed?.fallback === undefined ? plan : planOnFallbackHost(plan, judgedSeed.fallback.host);
+    const executedPlan =
+      judgedSeed?.omitted === undefined ? hosted : withoutPart(hosted, judgedSeed.omitted.part);
     const isKept = [
-      add(failures, triaged.failures, triaged.failures.length > 0 ? options.save(ran) : undefined),
-      add(known, triaged.known),
-      add(unknowns, triaged.status === 'unknown' ? [judged?.undecided[0] ?? UNKNOWN_VERDICT_FINDING] : []),
+      add(failures, triaged.failures, triaged.failures.length > 0 ? options.save(executedPlan) : undefined),
+      add(knownFailures, triaged.knownFindings),
+      add(
+        unknownSeeds,
+        triaged.status === 'unknown' ? [judgedSeed?.undecided[0] ?? UNKNOWN_VERDICT_FINDING] : [],
+      ),
     ];
     if (!isKept.includes(true)) discard(outcome);
   }
@@ -253,11 +267,11 @@ export async function explore(space: Space, options: ExploreOptions): Promise<Ex
       tally,
       coverage,
       code,
-      variationCoverage: meetings,
+      variationCoverage,
       mutators: search.results,
       failures,
-      unknowns,
-      known,
+      unknownSeeds,
+      knownFailures,
       traits,
     };
   }

@@ -50,9 +50,9 @@ export class Failures {
   readonly #maxKept: number;
   #count = 0;
 
-  /** `keep` is the maximum number of seeds to list per group. */
-  constructor(keep = Infinity) {
-    this.#maxKept = keep;
+  /** `maxKept` is the maximum number of seeds to list per group. */
+  constructor(maxKept = Infinity) {
+    this.#maxKept = maxKept;
   }
 
   /** The number of seeds. A seed is in one group for each of its findings. */

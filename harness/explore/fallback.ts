@@ -18,7 +18,7 @@ export function withFallback(
 ): RunSeed {
   let hasWorked = false;
   let failures = 0;
-  let why = '';
+  let fallbackReason = '';
   const whySpins = createBusyLoopPredictor();
   return async (plan, signal) => {
     const predicted = await whySpins(plan);
@@ -30,16 +30,21 @@ export function withFallback(
       hasWorked ||= reason === undefined;
       if (reason === undefined) return outcome;
       failures++;
-      why = reason;
+      fallbackReason = reason;
       discard(outcome);
     }
-    const outcome = await run(onFallback(plan, host), signal);
-    return outcome.kind === 'judged' ? { ...outcome, fallback: { host, why: predicted ?? why } } : outcome;
+    const outcome = await run(planOnFallbackHost(plan, host), signal);
+    return outcome.kind === 'judged'
+      ? { ...outcome, fallback: { host, why: predicted ?? fallbackReason } }
+      : outcome;
   };
 }
 
 /** Returns the plan as it runs on `host`, which has no tracer. */
-export function onFallback({ holds: _, cpus: __, maxSteps: ___, ...plan }: Plan, host: Plan['host']): Plan {
+export function planOnFallbackHost(
+  { holds: _, cpus: __, maxSteps: ___, ...plan }: Plan,
+  host: Plan['host'],
+): Plan {
   const possible = (entries: readonly NemesisEntry[]): NemesisEntry[] =>
     entries.filter(({ timing }) => timing.kind !== 'moment' || !isThreadMoment(timing.moment));
   const { startup } = plan;

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import type { Plan } from '../plan/index.ts';
-import { planFrom, SMALL } from './fixtures/plans.ts';
+import { planFrom, SMALL_PLAN } from './fixtures/plans.ts';
 import { Journal, type JournalHead } from './journal.ts';
 import type { SeedOutcome } from './outcome.ts';
 
@@ -20,26 +20,26 @@ beforeEach(() => {
 });
 afterEach(() => rmSync(parentFolder, { recursive: true }));
 
-const plan = (seed: number): Plan => ({ ...planFrom(SMALL), seed });
-const recordingRunner = (ran: number[]) => ({
+const plan = (seed: number): Plan => ({ ...planFrom(SMALL_PLAN), seed });
+const recordingRunner = (executedSeeds: number[]) => ({
   run: ({ seed }: Plan): Promise<SeedOutcome> => {
-    ran.push(seed);
+    executedSeeds.push(seed);
     return Promise.resolve({ kind: 'hung', limit: seed });
   },
 });
 
 test('a resumed campaign reuses recorded outcomes and runs only the remaining seeds', async () => {
-  const ran: number[] = [];
-  const first = Journal.begin(campaignFolder, journalHead).wrapRunner(recordingRunner(ran));
+  const executedSeeds: number[] = [];
+  const first = Journal.begin(campaignFolder, journalHead).wrapRunner(recordingRunner(executedSeeds));
   for (const seed of [1, 2]) await first.run(plan(seed), signal);
   // Simulate a kill in the middle of writing a line.
   appendFileSync(join(campaignFolder, 'campaign.jsonl'), '[3,{"kind":"hu');
-  const again = Journal.openUnfinished(parentFolder)!;
-  expect([again.head, again.size]).toEqual([journalHead, 2]);
-  const rest = again.wrapRunner(recordingRunner(ran));
+  const reopened = Journal.openUnfinished(parentFolder)!;
+  expect([reopened.head, reopened.size]).toEqual([journalHead, 2]);
+  const rest = reopened.wrapRunner(recordingRunner(executedSeeds));
   for (const seed of [1, 2, 3])
     expect(await rest.run(plan(seed), signal)).toEqual({ kind: 'hung', limit: seed });
-  expect(ran).toEqual([1, 2, 3]);
+  expect(executedSeeds).toEqual([1, 2, 3]);
   expect(Journal.openUnfinished(parentFolder)!.size).toBe(3);
 });
 
@@ -53,12 +53,12 @@ test('a campaign journal with chunks out of order and a gap returns the recorded
     run: ({ seed }) => Promise.resolve(outcomeOf(seed)),
   });
   for (const seed of [3, 1, 2, 7, 4, 6]) await first.run(plan(seed), signal);
-  const ran: number[] = [];
-  const rest = Journal.openUnfinished(parentFolder)!.wrapRunner(recordingRunner(ran));
+  const executedSeeds: number[] = [];
+  const rest = Journal.openUnfinished(parentFolder)!.wrapRunner(recordingRunner(executedSeeds));
   const seeds = [1, 2, 3, 4, 5, 6, 7];
   const outcomes = await Promise.all(seeds.map((seed) => rest.run(plan(seed), signal)));
   expect(seeds.filter((seed, at) => !isDeepStrictEqual(outcomes[at], outcomeOf(seed)))).toEqual([5]);
-  expect(ran).toEqual([5]);
+  expect(executedSeeds).toEqual([5]);
   expect(Journal.openUnfinished(parentFolder)!.size).toBe(7);
 });
 
@@ -81,5 +81,5 @@ test("a campaign's elapsed time accumulates across resumes", async () => {
   await Journal.openUnfinished(parentFolder)!
     .wrapRunner(takingASecond, () => now)
     .run(plan(2), signal);
-  expect(Journal.openUnfinished(parentFolder)!.elapsed).toBe(2000);
+  expect(Journal.openUnfinished(parentFolder)!.elapsedMs).toBe(2000);
 });

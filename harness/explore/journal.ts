@@ -41,7 +41,7 @@ export class Journal {
   /** Number of seeds in the journal when it was opened. */
   readonly size: number;
   /** Wall ms that those seeds took. */
-  readonly elapsed: number;
+  readonly elapsedMs: number;
   readonly #unreadEntries: Iterator<JournalEntry>;
   /** Outcomes read but not yet requested. Lines are in completion order, not seed order. */
   readonly #bufferedOutcomes = new Map<number, SeedOutcome>();
@@ -50,7 +50,7 @@ export class Journal {
     this.folder = folder;
     this.head = head;
     this.size = size;
-    this.elapsed = elapsed;
+    this.elapsedMs = elapsed;
     this.#unreadEntries = entriesOf(join(folder, JOURNAL_FILE), size);
   }
 
@@ -75,12 +75,12 @@ export class Journal {
 
   /** Wraps `runner` to replay each journaled outcome once, and to append new outcomes as they arrive. */
   wrapRunner(runner: SeedRunner, now: () => number = () => performance.now()): SeedRunner {
-    const begin = now() - this.elapsed;
+    const begin = now() - this.elapsedMs;
     return {
       run: async (plan, signal) => {
-        const known = this.#takeOutcome(plan.seed);
+        const recordedOutcome = this.#takeOutcome(plan.seed);
         // Yield to the event loop, so that Ctrl-C and Redis are handled while a long journal is replayed.
-        if (known !== undefined) return setImmediate(known);
+        if (recordedOutcome !== undefined) return setImmediate(recordedOutcome);
         const outcome = await runner.run(plan, signal);
         const entry: JournalEntry = [plan.seed, outcome, Math.round(now() - begin)];
         if (outcome.kind !== 'aborted')

@@ -13,7 +13,7 @@ export function mergedReport(reports: readonly ExplorationReport[]): Exploration
   const tally = reports.map((report) => report.tally).reduce(addTallies);
   const elapsed = Math.max(...reports.map((report) => report.elapsed));
   const marks = mergedMarks(reports.flatMap((report) => report.marks));
-  const known = mergedGroups(reports.flatMap((report) => report.known ?? []));
+  const knownGroups = mergedGroups(reports.flatMap((report) => report.known ?? []));
   return {
     ...reports[0]!,
     interrupted: reports.some(({ interrupted }) => interrupted),
@@ -28,7 +28,7 @@ export function mergedReport(reports: readonly ExplorationReport[]): Exploration
     mutators: reports[0]!.mutators && mergedMutators(reports.flatMap(({ mutators }) => mutators ?? [])),
     unknowns: mergedGroups(reports.flatMap(({ unknowns }) => unknowns)),
     failures: mergedGroups(reports.flatMap(({ failures }) => failures)),
-    known: known.length > 0 ? known : undefined,
+    known: knownGroups.length > 0 ? knownGroups : undefined,
     recorded: reports.flatMap(({ recorded }) => recorded),
     traits: mergedTraits(reports.map(({ traits }) => traits)),
   };
@@ -42,8 +42,8 @@ function addTallies(a: Tally, b: Tally): Tally {
 function mergedMarks(marks: readonly MarkCoverage[]): readonly MarkCoverage[] {
   const sums = new Map<string, MarkCoverage>();
   for (const mark of marks) {
-    const known = sums.get(mark.mark);
-    const [hits, seeds] = [mark.hits + (known?.hits ?? 0), mark.seeds + (known?.seeds ?? 0)];
+    const existing = sums.get(mark.mark);
+    const [hits, seeds] = [mark.hits + (existing?.hits ?? 0), mark.seeds + (existing?.seeds ?? 0)];
     sums.set(mark.mark, { ...mark, hits, seeds });
   }
   return [...sums.values()].sort(rarestFirst);
@@ -61,15 +61,19 @@ function mergeMarkSearches(
   return reach.length > 0 ? reach : undefined;
 }
 
-function mergeCoveredItems(all: readonly CoveredItem[]): readonly CoveredItem[] {
+function mergeCoveredItems(coveredItems: readonly CoveredItem[]): readonly CoveredItem[] {
   const sums = new Map<string, CoveredItem>();
-  for (const met of all) sums.set(met.name, { ...met, seeds: met.seeds + (sums.get(met.name)?.seeds ?? 0) });
+  for (const coveredItem of coveredItems)
+    sums.set(coveredItem.name, {
+      ...coveredItem,
+      seeds: coveredItem.seeds + (sums.get(coveredItem.name)?.seeds ?? 0),
+    });
   return [...sums.values()].sort((a, b) => a.seeds - b.seeds);
 }
 
-function mergedMutators(all: readonly MutatorResult[]): readonly MutatorResult[] {
+function mergedMutators(mutatorResults: readonly MutatorResult[]): readonly MutatorResult[] {
   const sums = new Map<string, MutatorResult>();
-  for (const { name, seeds, gain, cost } of all) {
+  for (const { name, seeds, gain, cost } of mutatorResults) {
     const sum = sums.get(name) ?? { seeds: 0, gain: 0, cost: 0 };
     sums.set(name, { name, seeds: sum.seeds + seeds, gain: sum.gain + gain, cost: sum.cost + cost });
   }
@@ -80,11 +84,11 @@ function mergedGroups(groups: readonly FailureGroup[]): readonly FailureGroup[] 
   const merged = new Map<string, FailureGroup>();
   for (const group of groups) {
     const name = JSON.stringify([group.checker, group.kind]);
-    const known = merged.get(name);
+    const existing = merged.get(name);
     // Keep the first seed in front, because the group's summary describes that seed.
-    const all = [...(known?.failures ?? []), ...group.failures];
+    const all = [...(existing?.failures ?? []), ...group.failures];
     const failures = [...all.slice(0, 1), ...all.slice(1).sort((a, b) => a.seed - b.seed)];
-    merged.set(name, { ...(known ?? group), count: group.count + (known?.count ?? 0), failures });
+    merged.set(name, { ...(existing ?? group), count: group.count + (existing?.count ?? 0), failures });
   }
   return [...merged.values()].sort((a, b) => b.count - a.count);
 }

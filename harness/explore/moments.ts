@@ -14,18 +14,18 @@ const AFTER_REPLY_MOMENT: Moment = { when: 'after', operation: 'reply' };
 /** Returns the moments at which to inject faults: the most common file operation first, and then the rarest ones. */
 export function candidateMoments({ operations, sequences, writes = [] }: RunObservations): readonly Moment[] {
   const count = (text: string): number => operations[text] ?? 0;
-  const at = (when: Moment['when'], text: string): Moment => ({ when, ...parseOperation(text)! });
+  const at = (phase: Moment['when'], text: string): Moment => ({ when: phase, ...parseOperation(text)! });
   const kinds = Object.keys(operations).sort((a, b) => count(a) - count(b));
 
   // Also try a common file operation right after a rare one, for example a sync during the transfer of a snapshot.
   const inContext = new Map<string, readonly [number, Moment]>();
   for (const sequence of sequences) {
     const [last, earlier] = [sequence.at(-1)!, sequence.slice(0, -1)];
-    const least = Math.min(...earlier.map(count));
-    const rarest = earlier.findLastIndex((text) => count(text) === least);
+    const minCount = Math.min(...earlier.map(count));
+    const rarest = earlier.findLastIndex((text) => count(text) === minCount);
     const key = `${earlier[rarest]}\n${last}`;
-    if (2 * least <= count(last) && !inContext.has(key))
-      inContext.set(key, [least, { ...at('before', last), following: earlier.slice(rarest) }]);
+    if (2 * minCount <= count(last) && !inContext.has(key))
+      inContext.set(key, [minCount, { ...at('before', last), following: earlier.slice(rarest) }]);
   }
   const plain = kinds.map((text) => [text === kinds.at(-1) ? 0 : count(text), at('before', text)] as const);
   return [
@@ -54,12 +54,12 @@ export function momentStrategy(
   moments: readonly Moment[],
   loses: Losses | 'nothing',
 ): Strategy {
-  const same = survey.plan.seed;
+  const originalSeed = survey.plan.seed;
   return {
     candidateFor(seed) {
-      if (seed === same) return survey;
+      if (seed === originalSeed) return survey;
       // Seeds wrap around at 2^32.
-      const moment = moments[((seed - same) >>> 0) - 1]!;
+      const moment = moments[((seed - originalSeed) >>> 0) - 1]!;
       return { ...survey, plan: repetitionOf(withPowerLossAt(survey.plan, moment, loses), seed) };
     },
     learn: () => undefined,

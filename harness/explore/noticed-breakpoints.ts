@@ -19,7 +19,7 @@ const hasNodeFailed = (outcome: SeedOutcome): boolean =>
  */
 export function withBreakpointFallback(run: RunSeed, discard: (outcome: SeedOutcome) => void): RunSeed {
   let isNoticed: Promise<boolean> | undefined;
-  const without = ({ holds: _, ...plan }: Plan, coverage: boolean): Plan => ({
+  const withoutHolds = ({ holds: _, ...plan }: Plan, coverage: boolean): Plan => ({
     ...plan,
     explore: { ...plan.explore, coverage },
   });
@@ -30,8 +30,8 @@ export function withBreakpointFallback(run: RunSeed, discard: (outcome: SeedOutc
   };
   // The breakpoints of coverage hold no thread, so they change the result only if the program can see them.
   const examine = async (plan: Plan, signal: AbortSignal): Promise<boolean> =>
-    (await passes(without(plan, false), signal)) === true &&
-    (await passes(without(plan, true), signal)) === false;
+    (await passes(withoutHolds(plan, false), signal)) === true &&
+    (await passes(withoutHolds(plan, true), signal)) === false;
   return async (plan, signal) => {
     if (!canHoldThreads(plan.host) || (!plan.holds && plan.explore?.coverage === false))
       return run(plan, signal);
@@ -40,7 +40,7 @@ export function withBreakpointFallback(run: RunSeed, discard: (outcome: SeedOutc
       if (!hasNodeFailed(outcome) || !(await (isNoticed ??= examine(plan, signal)))) return outcome;
       discard(outcome);
     }
-    const outcome = await run(without(plan, false), signal);
+    const outcome = await run(withoutHolds(plan, false), signal);
     return outcome.kind === 'judged'
       ? { ...outcome, fallback: { host: plan.host, why: BREAKPOINTS_DETECTED_REASON } }
       : outcome;

@@ -15,10 +15,10 @@ export function withOmissions(run: RunSeed, discard: (outcome: SeedOutcome) => v
     const part = outcome.kind === 'crashed' ? findPartToOmit(plan, outcome.error) : undefined;
     if (outcome.kind !== 'crashed' || part === undefined) return outcome;
     discard(outcome);
-    const again = await run(withoutPart(plan, part), signal);
-    return again.kind === 'judged'
-      ? { ...again, omitted: { part, why: outcome.error.split('\n', 1)[0]! } }
-      : again;
+    const rerun = await run(withoutPart(plan, part), signal);
+    return rerun.kind === 'judged'
+      ? { ...rerun, omitted: { part, why: outcome.error.split('\n', 1)[0]! } }
+      : rerun;
   };
 }
 

@@ -24,13 +24,13 @@ export interface ProcessesOptions {
   /** Aborted when the user ends the campaign. A seed that is then cut short still counts if it has a finding. */
   readonly interruption?: AbortSignal;
   /** Where run folders go. */
-  readonly out: string;
+  readonly resultsFolder: string;
   /** Returns the commands that reproduce the run in `folder`. */
   readonly reproduce: (folder: string) => readonly string[];
 }
 
 export function seedProcesses(options: ProcessesOptions): Threads {
-  const { jobs, limit, fallback, interruption, out, reproduce } = options;
+  const { jobs, limit, fallback, interruption, resultsFolder, reproduce } = options;
   const whenFree = pLimit(jobs);
   const running = new Map<AbortController, Promise<SeedOutcome>>();
   const closeTracers = keepTracers();
@@ -73,8 +73,8 @@ export function seedProcesses(options: ProcessesOptions): Threads {
   /** Runs one seed. Never rejects: an error becomes part of the outcome. */
   async function runOnce(plan: Plan, signal: AbortSignal): Promise<SeedOutcome> {
     let folder: string | undefined;
-    const keep = { out, reproduce, onFolder: (path: string) => void (folder = path) };
-    const outcome = await covering(plan, { signal, keep })
+    const keepFolder = { resultsFolder, reproduce, onFolder: (path: string) => void (folder = path) };
+    const outcome = await covering(plan, { signal, keepFolder })
       .then((run) => outcomeOf(run, plan.time))
       .catch(crashOutcome);
     if (outcome.kind !== 'judged' || outcome.verdict !== 'valid')

@@ -20,7 +20,7 @@ export interface MarkSearchResult {
 }
 
 interface PlanChange {
-  readonly words: string;
+  readonly description: string;
   /** The plan with the change applied. */
   readonly plan: Plan;
 }
@@ -42,17 +42,20 @@ export async function searchForMarks(
 ): Promise<readonly MarkSearchResult[]> {
   const found = new Map<string, MarkSearchResult>();
   const everyFault = (change: PlanChange): PlanChange => ({
-    words: [change.words, '--set explore.faults=all --set explore.lanes=5'].filter(Boolean).join(' '),
+    description: [change.description, '--set explore.faults=all --set explore.lanes=5']
+      .filter(Boolean)
+      .join(' '),
     plan: { ...change.plan, explore: { ...change.plan.explore, faults: 'all', lanes: [5] } },
   });
-  const changes = [everyFault({ words: '', plan }), ...candidatePlanChanges(plan, catalogue)];
+  const changes = [everyFault({ description: '', plan }), ...candidatePlanChanges(plan, catalogue)];
   for (const change of changes) await attempt(change);
   // A state that an option enables may also need a fault to occur.
-  const helpful = new Set([...found.values()].map(({ by }) => by));
-  for (const change of changes.slice(1)) if (helpful.has(change.words)) await attempt(everyFault(change));
+  const effectiveChanges = new Set([...found.values()].map(({ by }) => by));
+  for (const change of changes.slice(1))
+    if (effectiveChanges.has(change.description)) await attempt(everyFault(change));
   return marks.map((mark) => found.get(mark) ?? { mark, by: undefined, seeds: 0, tried: 0 });
 
-  async function attempt({ words, plan }: PlanChange): Promise<void> {
+  async function attempt({ description, plan }: PlanChange): Promise<void> {
     if (signal.aborted || found.size === marks.length) return;
     const space = buildSpace(plan, catalogue, plan.host);
     const seeds = Array.from({ length: SEEDS_PER_CHANGE }, (_, at) => plan.seed + at);
@@ -62,7 +65,7 @@ export async function searchForMarks(
     for (const mark of marks) {
       const reached = outcomes.filter((one) => one.kind === 'judged' && (one.marks[mark] ?? 0) > 0).length;
       if (reached > (found.get(mark)?.seeds ?? 0))
-        found.set(mark, { mark, by: words, seeds: reached, tried: SEEDS_PER_CHANGE });
+        found.set(mark, { mark, by: description, seeds: reached, tried: SEEDS_PER_CHANGE });
     }
   }
 }
@@ -79,7 +82,7 @@ function candidatePlanChanges(plan: Plan, catalogue: Catalogue): readonly PlanCh
           ...plan,
           explore: { ...explore, options: { ...explore.options, [name]: [value] } },
         };
-        return { words: `--set ${shellWord(`explore.options.${name}=${written}`)}`, plan: changed };
+        return { description: `--set ${shellWord(`explore.options.${name}=${written}`)}`, plan: changed };
       }),
     );
 }
@@ -94,8 +97,8 @@ function alternativeValues(spec: OptionSpec, now: OptionValue): readonly OptionV
     case 'text':
       return [];
     default: {
-      const [least, most] = [Math.max(spec.min, 1), spec.max];
-      const values = [Math.max(least, Math.round(Number(now) / 20)), Math.min(most, Number(now) * 10)];
+      const [min, max] = [Math.max(spec.min, 1), spec.max];
+      const values = [Math.max(min, Math.round(Number(now) / 20)), Math.min(max, Number(now) * 10)];
       return values.filter((value) => value !== now);
     }
   }

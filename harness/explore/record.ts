@@ -18,7 +18,7 @@ import type { RecordedFailure } from './report.ts';
 const MAX_RECORDED_KINDS = 5;
 
 export interface RecordOptions {
-  readonly out: string;
+  readonly resultsFolder: string;
   readonly signal: AbortSignal;
   readonly onEvent: (event: RunEvent) => void;
   /** Loads the saved plan of a failing seed. */
@@ -30,7 +30,7 @@ export interface RecordOptions {
 
 export async function recordFailures(
   groups: readonly FailureGroup[],
-  { out, signal, onEvent, planOf, run, reproduce }: RecordOptions,
+  { resultsFolder, signal, onEvent, planOf, run, reproduce }: RecordOptions,
 ): Promise<readonly RecordedFailure[]> {
   const recorded: RecordedFailure[] = [];
   const found = groups.filter(({ checker }) => hasVerdict(checker));
@@ -41,14 +41,14 @@ export async function recordFailures(
     if (kept !== undefined && existsSync(kept)) {
       const folder = new RunFolder(kept);
       const verdict = runVerdictSchema.parse(JSON.parse(readFileSync(folder.verdict, 'utf8')));
-      updateLatestLink(resolve(out), folder.path);
+      updateLatestLink(resolve(resultsFolder), folder.path);
       onEvent({ kind: 'judged', folder: folder.path, verdict });
       recorded.push({ seed, signature, folder: folder.path, verdict: verdict.verdict, confirmed: true });
       continue;
     }
     if (signal.aborted || plan === undefined || recorded.length >= MAX_RECORDED_KINDS) continue;
     const { folder, verdict } = await run(planOf(plan), {
-      out,
+      resultsFolder,
       signal,
       onEvent,
       reproduce: (folder) => reproduce(folder, plan),

@@ -46,7 +46,7 @@ function seedsCase(report: ExplorationReport, folder: string | undefined): TestC
   const { plan, file, first, tally, elapsed, failures, unknowns, interrupted } = report;
   const { status, reason } = campaignResult(report);
   const errors = failures.filter(({ checker }) => !hasVerdict(checker));
-  const standing: RunStatus = status.startsWith('failed')
+  const runStatus: RunStatus = status.startsWith('failed')
     ? 'failed'
     : interrupted || status === 'unknown'
       ? 'unknown'
@@ -65,7 +65,7 @@ function seedsCase(report: ExplorationReport, folder: string | undefined): TestC
     file,
     suite: plan,
     name: `${plan}, seeds`,
-    status: standing,
+    status: runStatus,
     headline,
     failure: { ...NO_FAILURE, reasons: [headline, ...reasons], folder },
     seconds: elapsed / 1000,

@@ -9,7 +9,7 @@ test('the shards of a campaign together cover every seed position exactly once',
 
 const SLURM_ENV = { SLURM_ARRAY_TASK_COUNT: '8', SLURM_ARRAY_TASK_MIN: '0', SLURM_ARRAY_TASK_MAX: '7' };
 
-describe('read', () => {
+describe('parsing the shard argument', () => {
   test.each([
     ['3/8', {}, { index: 3, of: 8 }],
     ['1/1', { CI_NODE_INDEX: '2', CI_NODE_TOTAL: '4' }, { index: 1, of: 1 }],
@@ -64,7 +64,7 @@ describe('read', () => {
       { ...SLURM_ENV, SLURM_ARRAY_TASK_ID: '5', SLURM_ARRAY_TASK_COUNT: '4' },
       /this Slurm array have gaps; specify the shard of task 5/,
     ],
-  ])('the shard argument %s is rejected in the environment %j', (text, env, said) =>
-    expect(readShard(text, env)).toEqual({ problem: expect.stringMatching(said) as string }),
+  ])('the shard argument %s is rejected in the environment %j', (text, env, expectedMessage) =>
+    expect(readShard(text, env)).toEqual({ problem: expect.stringMatching(expectedMessage) as string }),
   );
 });

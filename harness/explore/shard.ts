@@ -29,18 +29,18 @@ type Environment = { readonly [name: string]: string | undefined };
  * jobs, so it needs the form `auto/8`.
  */
 export function readShard(text: string, env: Environment): ShardOrProblem {
-  const [, index, of] = /^(auto|\d{1,6})(?:\/(\d{1,6}))?$/.exec(text) ?? [];
-  if (index === undefined || (index !== 'auto' && of === undefined))
+  const [, index, shardCount] = /^(auto|\d{1,6})(?:\/(\d{1,6}))?$/.exec(text) ?? [];
+  if (index === undefined || (index !== 'auto' && shardCount === undefined))
     return { problem: 'expected a shard such as 3/8, or auto to read it from the CI job' };
-  const total = of === undefined ? undefined : Number(of);
+  const total = shardCount === undefined ? undefined : Number(shardCount);
   return index === 'auto' ? shardFromEnvironment(env, total) : validateShard(Number(index), total!);
 }
 
-function validateShard(index: number, of: number): ShardOrProblem {
-  if (of < 1 || of > MAX_SHARDS) return { problem: `expected 1 to ${MAX_SHARDS} shards` };
-  if (index < 1 || index > of)
-    return { problem: `there is no shard ${index} of ${of}; the first is 1/${of}` };
-  return { index, of };
+function validateShard(index: number, shardCount: number): ShardOrProblem {
+  if (shardCount < 1 || shardCount > MAX_SHARDS) return { problem: `expected 1 to ${MAX_SHARDS} shards` };
+  if (index < 1 || index > shardCount)
+    return { problem: `there is no shard ${index} of ${shardCount}; the first is 1/${shardCount}` };
+  return { index, of: shardCount };
 }
 
 interface ArrayJob {
@@ -49,13 +49,13 @@ interface ArrayJob {
   /** The job's number, starting at 1. */
   readonly index: number;
   /** Total number of jobs. Undefined if the environment does not provide it. */
-  readonly of: number | undefined;
+  readonly jobCount: number | undefined;
 }
 
 function shardFromEnvironment(env: Environment, total: number | undefined): ShardOrProblem {
   const jobs = [gitlabJob(env), slurmJob(env), kubernetesJob(env)].filter((job) => job !== undefined);
-  const wrong = jobs.find((job) => 'problem' in job);
-  if (wrong !== undefined) return wrong;
+  const invalidJob = jobs.find((job) => 'problem' in job);
+  if (invalidJob !== undefined) return invalidJob;
   const [job, other] = jobs as readonly ArrayJob[];
   if (job === undefined)
     return {
@@ -64,27 +64,27 @@ function shardFromEnvironment(env: Environment, total: number | undefined): Shar
     };
   if (other !== undefined)
     return { problem: `both ${job.name} and ${other.name} are set; specify the shard, such as 3/8` };
-  if (job.of === undefined && total === undefined)
+  if (job.jobCount === undefined && total === undefined)
     return {
       problem: `${job.name} does not give the number of jobs; add it, such as auto/8 (the Job's spec.completions)`,
     };
-  if (job.of !== undefined && total !== undefined && job.of !== total)
+  if (job.jobCount !== undefined && total !== undefined && job.jobCount !== total)
     return {
-      problem: `the job is one of ${job.of} according to ${job.name}, not of ${total}; specify the shard, such as 3/${total}`,
+      problem: `the job is one of ${job.jobCount} according to ${job.name}, not of ${total}; specify the shard, such as 3/${total}`,
     };
-  return validateShard(job.index, job.of ?? total!);
+  return validateShard(job.index, job.jobCount ?? total!);
 }
 
 /** GitLab's `parallel` jobs count from 1. A job without `parallel` has only a total of 1. */
 function gitlabJob(env: Environment): ArrayJob | { readonly problem: string } | undefined {
-  const of = readIntegerVariable(env, 'CI_NODE_TOTAL');
+  const jobCount = readIntegerVariable(env, 'CI_NODE_TOTAL');
   const index = readIntegerVariable(env, 'CI_NODE_INDEX');
-  if (index === undefined) return of === 1 ? { name: 'CI_NODE_TOTAL', index: 1, of } : undefined;
+  if (index === undefined) return jobCount === 1 ? { name: 'CI_NODE_TOTAL', index: 1, jobCount } : undefined;
   // Reject index 0: some CI servers use GitLab's variables but count from 0, which would silently shift their other
   // jobs by one.
   if (index === 0)
     return { problem: 'CI_NODE_INDEX is 0, but GitLab counts from 1; specify the shard, such as 1/8' };
-  return { name: 'CI_NODE_INDEX', index, of };
+  return { name: 'CI_NODE_INDEX', index, jobCount };
 }
 
 /** Supports arrays such as `--array=1-8`, `0-7` or `0-14:2`. Task ids start at the array's lower bound. */
@@ -105,14 +105,14 @@ function slurmJob(env: Environment): ArrayJob | { readonly problem: string } | u
     return {
       problem: `the IDs of this Slurm array have gaps; specify the shard of task ${id}, such as 3/${count}`,
     };
-  return { name, index: (id - min) / step + 1, of: count };
+  return { name, index: (id - min) / step + 1, jobCount: count };
 }
 
 /** Kubernetes counts from 0, and does not expose the total (`spec.completions`) to the pod. */
 function kubernetesJob(env: Environment): ArrayJob | undefined {
   const name = 'JOB_COMPLETION_INDEX';
   const index = readIntegerVariable(env, name);
-  return index === undefined ? undefined : { name, index: index + 1, of: undefined };
+  return index === undefined ? undefined : { name, index: index + 1, jobCount: undefined };
 }
 
 function readIntegerVariable(env: Environment, name: string): number | undefined {

@@ -45,7 +45,7 @@ export interface Space {
   /** The choices from `explore.variants` that produced this parameter space, each as `dimension=choice`. */
   readonly variants?: readonly string[];
   /** The findings that those choices expect, because the vendor documents them. They count as known. */
-  readonly documented?: Expectation;
+  readonly documentedFindings?: Expectation;
   /** Every choice that `configure` may make. */
   readonly allVariants?: readonly string[];
   /** Returns the space of one seed, if the plan has variants, subsets or optional faults. */
@@ -80,11 +80,13 @@ export function systemEntryOf({ system }: Plan, { systems }: Catalogue): SystemE
 }
 
 /** Builds the parameter space of a plan. Throws `UnexplorableError` if the plan's own faults do not fit it. */
-export function buildSpace(given: Plan, catalogue: Catalogue, host: Plan['host'] = 'sim'): Space {
-  const system = systemEntryOf(given, catalogue);
+export function buildSpace(givenPlan: Plan, catalogue: Catalogue, host: Plan['host'] = 'sim'): Space {
+  const system = systemEntryOf(givenPlan, catalogue);
   const isProgram = system.isProgram === true;
-  const able = catalogue.hosts[host]!;
-  const plan = isProgram ? { ...given, explore: programDefaults({ ...given, host }, system, able) } : given;
+  const hostEntry = catalogue.hosts[host]!;
+  const plan = isProgram
+    ? { ...givenPlan, explore: programDefaults({ ...givenPlan, host }, system, hostEntry) }
+    : givenPlan;
   const { explore = {}, ...rest } = plan;
   // An empty `explore.faults` removes the plan's own faults.
   const base: Plan = {
@@ -96,9 +98,11 @@ export function buildSpace(given: Plan, catalogue: Catalogue, host: Plan['host']
   };
   const { workload } = plan;
   const time = explore.time ?? [plan.time];
-  const families = faultSpaceOf(plan, system, able);
+  const families = faultSpaceOf(plan, system, hostEntry);
   const faults =
-    families && isProgram ? { ...families, program: programFaults({ ...given, host }, system) } : families;
+    families && isProgram
+      ? { ...families, program: programFaults({ ...givenPlan, host }, system) }
+      : families;
   const { min, max } = system.nodes;
   const sizes = [...new Set([...CLUSTER_SIZES.map((n) => clamp(n, min, max)), plan.system.nodes])].sort(
     (a, b) => a - b,
@@ -148,17 +152,21 @@ function widenSpan({ min, max }: Span): Span {
 
 /** Returns the faults to generate from. A plan with its own faults keeps them unless `explore.faults` is set. */
 function faultSpaceOf(plan: Plan, system: SystemEntry, host: HostEntry): FaultSpace | undefined {
-  const asked = plan.explore?.faults;
-  if (asked === undefined ? plan.nemesis.length > 0 || system.isProgram === true : asked.length === 0)
+  const requestedFaults = plan.explore?.faults;
+  if (
+    requestedFaults === undefined
+      ? plan.nemesis.length > 0 || system.isProgram === true
+      : requestedFaults.length === 0
+  )
     return undefined;
   if (!host.available) return undefined;
   const all = host.faults.filter((name) => faultDefinitions[name].exploration.isNeverDrawn !== true);
   const families: readonly FaultName[] =
-    asked === undefined
-      ? all.filter((name) => faultDefinitions[name].exploration.onlyIfAsked !== true)
-      : asked === 'all'
+    requestedFaults === undefined
+      ? all.filter((name) => faultDefinitions[name].exploration.isOptIn !== true)
+      : requestedFaults === 'all'
         ? all
-        : asked;
+        : requestedFaults;
   return {
     families,
     modes: system.protocol === undefined ? host.modes : messageCutModes(plan),
@@ -168,15 +176,15 @@ function faultSpaceOf(plan: Plan, system: SystemEntry, host: HostEntry): FaultSp
 
 /** Partitions in Maelstrom and in the labs drop messages, so another mode is generated only if the plan uses it. */
 function messageCutModes({ nemesis }: Plan): FaultSpace['modes'] {
-  const own = nemesis.flatMap((entry) => (entry.fault === 'partition' ? [entry.mode] : []));
-  return [...new Set(['discard' as const, ...own])];
+  const planModes = nemesis.flatMap((entry) => (entry.fault === 'partition' ? [entry.mode] : []));
+  return [...new Set(['discard' as const, ...planModes])];
 }
 
 /** Throws if the smallest node count or time in the space is too small for the plan's own faults. */
 function checkOwnFaultsFit({ nemesis, explore, system, time }: Plan): void {
-  const least = (choice: Choice<number> | undefined, own: number): number =>
-    choice === undefined ? own : isRange(choice) ? choice.min : Math.min(...choice);
-  const scene = { nodes: least(explore?.nodes, system.nodes), time: least(explore?.time, time) };
+  const minOfChoice = (choice: Choice<number> | undefined, planValue: number): number =>
+    choice === undefined ? planValue : isRange(choice) ? choice.min : Math.min(...choice);
+  const scene = { nodes: minOfChoice(explore?.nodes, system.nodes), time: minOfChoice(explore?.time, time) };
   const lane = nemesis.findIndex((entry) => !fitsRun(entry, scene));
   if (lane < 0) return;
   throw new UnexplorableError(
@@ -186,10 +194,10 @@ function checkOwnFaultsFit({ nemesis, explore, system, time }: Plan): void {
 
 /** Filters cluster sizes to those that support all of the plan's own faults. */
 function sizesFor(plan: Plan, sizes: readonly number[]): readonly number[] {
-  const able = sizes.filter((nodes) =>
+  const fittingSizes = sizes.filter((nodes) =>
     plan.nemesis.every((entry) => fitsRun(entry, { nodes, time: plan.time })),
   );
-  return able.length > 0 ? able : [plan.system.nodes];
+  return fittingSizes.length > 0 ? fittingSizes : [plan.system.nodes];
 }
 
 /**

@@ -12,7 +12,7 @@ export interface Candidate {
   readonly variation: Variation;
   readonly plan: Plan;
   /** The seed for which `freshCandidate` drew it. Equals the plan's seed unless it was derived from another candidate. */
-  readonly drawnFor?: number;
+  readonly originSeed?: number;
 }
 
 export interface Strategy {
@@ -28,13 +28,20 @@ const MAX_ATTEMPTS = 50;
 export function freshCandidate(root: Space, seed: number, source = seed): Candidate {
   const space = root.configure?.(source) ?? root;
   const vary = (salted: number): Variation => drawVariation(space, salted === seed ? source : salted);
-  return { ...validCandidate(space, seed, vary), drawnFor: seed };
+  return { ...validCandidate(space, seed, vary), originSeed: seed };
 }
 
 /** Returns a plan that has the number `seed`, but runs like `plan`. */
 export function repetitionOf(plan: Plan, seed: number): Plan {
-  const same = plan.seed;
-  const seeds = { workload: same, faults: same, network: same, disks: same, nodes: same, ...plan.seeds };
+  const originalSeed = plan.seed;
+  const seeds = {
+    workload: originalSeed,
+    faults: originalSeed,
+    network: originalSeed,
+    disks: originalSeed,
+    nodes: originalSeed,
+    ...plan.seeds,
+  };
   return { ...plan, seed, seeds };
 }
 

@@ -9,17 +9,17 @@ export function swarmOfFile(
   plan: Plan,
   catalogue: Catalogue,
   { set = [], ...overrides }: Overrides,
-  pinned: SwarmOptions['pinned'] = {},
+  pinnedChoices: SwarmOptions['pinnedChoices'] = {},
 ): Space | { readonly problem: string } {
   const { host, seed } = plan;
   try {
     return buildSwarmSpace(plan, {
       catalogue,
       host,
-      pinned,
+      pinnedChoices,
       resolve: (settings) =>
         loadPlan(file, { ...overrides, host, seed, set: [...set, ...settings] }, catalogue),
-      fixed: set.map((setting) => setting.split('=', 1)[0]!.trim()),
+      fixedPaths: set.map((setting) => setting.split('=', 1)[0]!.trim()),
     });
   } catch (error) {
     if (error instanceof UnexplorableError) return { problem: error.message };

@@ -24,12 +24,16 @@ time: 10s
 seed: 1
 `;
 
-function swarmSpaceOf(text: string, set: readonly string[] = [], more: Partial<SwarmOptions> = {}): Space {
+function swarmSpaceOf(
+  text: string,
+  set: readonly string[] = [],
+  overrides: Partial<SwarmOptions> = {},
+): Space {
   const resolve: SwarmOptions['resolve'] = (settings) =>
     resolvePlan(SERVER_PLAN + text, 'p.yaml', { set: [...set, ...settings] }, catalogue);
   const resolved = resolve([]);
   if ('problems' in resolved) throw new Error(formatProblems(resolved.problems));
-  return buildSwarmSpace(resolved.plan, { catalogue, host: 'netns', resolve, ...more });
+  return buildSwarmSpace(resolved.plan, { catalogue, host: 'netns', resolve, ...overrides });
 }
 
 const plansOf = (space: Space, count = 30): Plan[] =>
@@ -38,7 +42,7 @@ const distinctValues = (values: readonly unknown[]): string[] => [...new Set(val
 const faultsOf = (plans: readonly Plan[]): string[] =>
   distinctValues(plans.flatMap(({ nemesis }) => nemesis.map(({ fault }) => fault)));
 
-const judgedSeed = (more: Partial<JudgedSeed> = {}): JudgedSeed => ({
+const judgedSeed = (overrides: Partial<JudgedSeed> = {}): JudgedSeed => ({
   kind: 'judged',
   verdict: 'valid',
   findings: [],
@@ -47,7 +51,7 @@ const judgedSeed = (more: Partial<JudgedSeed> = {}): JudgedSeed => ({
   marks: {},
   virtual: 1,
   events: 0,
-  ...more,
+  ...overrides,
 });
 const invalidSeed = (...kinds: string[]): JudgedSeed =>
   judgedSeed({
@@ -58,21 +62,21 @@ const invalidSeed = (...kinds: string[]): JudgedSeed =>
 function runExploration(
   space: Space,
   answer: (plan: Plan) => SeedOutcome,
-  more: Partial<ExploreOptions> = {},
+  overrides: Partial<ExploreOptions> = {},
 ) {
   return explore(space, {
     runner: { run: (plan) => Promise.resolve(answer(plan)) },
-    first: 0,
+    firstSeed: 0,
     seeds: 9,
     duration: Infinity,
     jobs: 1,
-    lag: 1,
+    steeringLag: 1,
     steer: true,
     keepGoing: false,
     signal: new AbortController().signal,
     marks: {},
     save: ({ seed }) => `${seed}.yaml`,
-    ...more,
+    ...overrides,
   });
 }
 
@@ -144,11 +148,11 @@ explore:
   });
 
   test('--variant and --set exclude the configuration variants that contradict them', () => {
-    const pinned = swarmSpaceOf(VARIANTS, [], { pinned: { durability: 'fast' } });
-    const set = swarmSpaceOf(VARIANTS, ['system.args=[--no-sync]'], { fixed: ['system.args'] });
+    const pinned = swarmSpaceOf(VARIANTS, [], { pinnedChoices: { durability: 'fast' } });
+    const set = swarmSpaceOf(VARIANTS, ['system.args=[--no-sync]'], { fixedPaths: ['system.args'] });
     for (const space of [pinned, set])
       expect(distinctValues(plansOf(space, 8).map(({ system }) => system.args))).toEqual(['--no-sync']);
-    expect(() => swarmSpaceOf(VARIANTS, [], { pinned: { durability: 'slow' } })).toThrow(
+    expect(() => swarmSpaceOf(VARIANTS, [], { pinnedChoices: { durability: 'slow' } })).toThrow(
       /has durability=safe, durability=fast/,
     );
   });
@@ -156,9 +160,9 @@ explore:
   test('--variant can select a configuration variant that is nested inside another variant', () => {
     const nested = '{ explore.variants.length: { short: { time: 2s }, long: { time: 9s } } }';
     const text = `explore: { variants: { a: { plain: {}, timed: ${nested} } } }`;
-    const plans = plansOf(swarmSpaceOf(text, [], { pinned: { length: 'long' } }));
+    const plans = plansOf(swarmSpaceOf(text, [], { pinnedChoices: { length: 'long' } }));
     expect(distinctValues(plans.map(({ time }) => time))).toEqual(['9000']);
-    expect(() => swarmSpaceOf(text, [], { pinned: { a: 'plain', length: 'long' } })).toThrow(
+    expect(() => swarmSpaceOf(text, [], { pinnedChoices: { a: 'plain', length: 'long' } })).toThrow(
       /no dimension length/,
     );
   });
@@ -215,17 +219,17 @@ explore:
 describe('findings', () => {
   test('a known violation does not hide a new one in the same run, and only the first run folder of each is kept', async () => {
     const discarded: string[] = [];
-    const { tally, failures, known } = await runExploration(
+    const { tally, failures, knownFailures } = await runExploration(
       swarmSpaceOf(''),
       ({ seed }) => ({
         ...(seed === 2 ? invalidSeed('lost', 'phantom') : invalidSeed('lost')),
         folder: `run-${seed}`,
       }),
-      { known: new Set(['set: lost']), discard: (folder) => discarded.push(folder) },
+      { knownSignatures: new Set(['set: lost']), discard: (folder) => discarded.push(folder) },
     );
     expect(tally).toMatchObject({ seeds: 3, known: 2, invalid: 1 });
     expect(failures.groups).toMatchObject([{ kind: 'phantom', failures: [{ seed: 2, folder: 'run-2' }] }]);
-    expect([known.groups[0]!.failures[0]!.folder, discarded]).toEqual(['run-0', ['run-1']]);
+    expect([knownFailures.groups[0]!.failures[0]!.folder, discarded]).toEqual(['run-0', ['run-1']]);
   });
 });
 

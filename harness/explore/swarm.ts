@@ -15,9 +15,9 @@ export interface SwarmOptions {
   /** Reads the plan again with more settings, each as `path=value`. */
   readonly resolve: (settings: readonly string[]) => ResolveResult;
   /** The choices of `--variant`, by dimension. */
-  readonly pinned?: PinnedChoices;
+  readonly pinnedChoices?: PinnedChoices;
   /** The paths that the user set. Choices that would change them are left out. */
-  readonly fixed?: readonly string[];
+  readonly fixedPaths?: readonly string[];
 }
 
 type PinnedChoices = { readonly [dimension: string]: string };
@@ -37,23 +37,23 @@ export function hasChoices({ explore = {} }: Plan): boolean {
 export function buildSwarmSpace(plan: Plan, options: SwarmOptions): Space {
   const root = buildSpace(plan, options.catalogue, options.host);
   const { variants = {} } = plan.explore ?? {};
-  const { pinned = {} } = options;
-  checkPinned(pinned, variants);
+  const { pinnedChoices = {} } = options;
+  checkPinnedChoices(pinnedChoices, variants);
   if (!hasChoices(plan)) return root;
   const swarm = new Swarm(plan, options);
   const allVariants: string[] = [];
   for (const [dimension, choices] of Object.entries(variants))
     for (const choice of Object.keys(choices)) {
-      if ((pinned[dimension] ?? choice) !== choice) continue;
-      const full = swarm.firstValid(0, { ...pinned, [dimension]: choice }, true);
+      if ((pinnedChoices[dimension] ?? choice) !== choice) continue;
+      const full = swarm.firstValid(0, { ...pinnedChoices, [dimension]: choice }, true);
       if (!('problem' in full)) allVariants.push(`${dimension}=${choice}`);
       // An invalid choice is an error only if the user changed nothing, because the user's own settings may rule out
       // some choices.
-      else if (Object.keys(pinned).length === 0 && !options.fixed?.length)
+      else if (Object.keys(pinnedChoices).length === 0 && !options.fixedPaths?.length)
         throw new UnexplorableError(full.problem);
     }
   const spaceFor = (seed: number, isFull = false): Space => {
-    const space = swarm.firstValid(seed, pinned, isFull);
+    const space = swarm.firstValid(seed, pinnedChoices, isFull);
     if ('problem' in space) throw new UnexplorableError(space.problem);
     return space;
   };
@@ -77,24 +77,24 @@ class Swarm {
    * Returns the first valid configuration. With `isFull`, every subset includes all its items, so that validation sees
    * every item.
    */
-  firstValid(seed: number, pinned: PinnedChoices, isFull: boolean): SpaceOrProblem {
+  firstValid(seed: number, pinnedChoices: PinnedChoices, isFull: boolean): SpaceOrProblem {
     for (let attempt = 0; ; attempt++) {
       const random = (part: string): Random => randomStream(seed, 'explore', 'swarm', attempt, part);
-      const configured = this.#drawConfiguration(random, pinned, isFull);
+      const configured = this.#drawConfiguration(random, pinnedChoices, isFull);
       if (!('problem' in configured) || attempt === MAX_ATTEMPTS) return configured;
     }
   }
 
   #drawConfiguration(
     random: (part: string) => Random,
-    pinned: PinnedChoices,
+    pinnedChoices: PinnedChoices,
     isFull: boolean,
   ): SpaceOrProblem {
     const settings: string[] = [];
     const chosen = new Map<string, string>();
     const variants = (): string[] => [...chosen].map((pair) => pair.join('='));
-    const invalid = (why: string): SpaceOrProblem => ({
-      problem: chosen.size === 0 ? why : `with the variants ${variants().join(' ')}: ${why}`,
+    const invalid = (reason: string): SpaceOrProblem => ({
+      problem: chosen.size === 0 ? reason : `with the variants ${variants().join(' ')}: ${reason}`,
     });
     let plan = this.#plan;
     // A choice may change the dimensions after it, so the plan is resolved again after each choice.
@@ -102,7 +102,7 @@ class Swarm {
       const next = Object.entries(plan.explore?.variants ?? {}).find(([dimension]) => !chosen.has(dimension));
       if (next === undefined) break;
       const [dimension, choices] = next;
-      const choice = pinned[dimension] ?? pick(Object.keys(choices), random(`variant ${dimension}`));
+      const choice = pinnedChoices[dimension] ?? pick(Object.keys(choices), random(`variant ${dimension}`));
       chosen.set(dimension, choice);
       if (!Object.hasOwn(choices, choice)) return invalid(`${dimension} has no choice ${choice}`);
       const changes = Object.entries(choices[choice]!);
@@ -114,11 +114,11 @@ class Swarm {
       if ('problems' in resolved) return invalid(firstProblem(resolved));
       ({ plan } = resolved);
     }
-    const absent = Object.keys(pinned).find((dimension) => !chosen.has(dimension));
+    const absent = Object.keys(pinnedChoices).find((dimension) => !chosen.has(dimension));
     if (absent !== undefined) return invalid(`there is no dimension ${absent}`);
     // `explore.faults` replaces the plan's own faults, but not those that a choice asks for.
     const isChosen = settings.some((one) => one.startsWith('nemesis='));
-    const own = isChosen && plan.explore?.faults !== undefined ? 0 : plan.nemesis.length;
+    const ownFaultCount = isChosen && plan.explore?.faults !== undefined ? 0 : plan.nemesis.length;
     settings.push(...this.#subsetSettings(plan, isFull ? undefined : random));
     const resolved = this.#resolveSettings(settings);
     if ('problems' in resolved) return invalid(firstProblem(resolved));
@@ -131,9 +131,9 @@ class Swarm {
       ? { ...chosenPlan, expect: 'valid', onViolation: 'continue' }
       : resolved.plan;
     return {
-      ...buildSpace({ ...base, nemesis: nemesis.slice(0, own) }, catalogue, host),
-      ...(isDocumented && { documented: { expect, expectedFindings } }),
-      extraFaults: nemesis.slice(own),
+      ...buildSpace({ ...base, nemesis: nemesis.slice(0, ownFaultCount) }, catalogue, host),
+      ...(isDocumented && { documentedFindings: { expect, expectedFindings } }),
+      extraFaults: nemesis.slice(ownFaultCount),
       ...(chosen.size > 0 && { variants: variants() }),
     };
   }
@@ -141,14 +141,14 @@ class Swarm {
   /** Returns the settings for `explore.subsets` and `explore.nemesis`. Without `random`, takes every item. */
   #subsetSettings({ explore = {}, nemesis }: Plan, random: ((part: string) => Random) | undefined): string[] {
     const subsets = Object.entries(explore.subsets ?? {})
-      .filter(([path]) => !this.#options.fixed?.includes(path))
+      .filter(([path]) => !this.#options.fixedPaths?.includes(path))
       .map(([path, items]) => {
         const source = random?.(`subset ${path}`);
         if (!Array.isArray(items))
           return formatOverride(path, Object.fromEntries(nonEmpty(Object.entries(items), source)));
-        const kept = nonEmpty(items, source);
+        const keptItems = nonEmpty(items, source);
         // A system option cannot be a list, so its items are joined with commas.
-        return formatOverride(path, path.startsWith('system.options.') ? kept.join(',') : kept);
+        return formatOverride(path, path.startsWith('system.options.') ? keptItems.join(',') : keptItems);
       });
     const source = random?.('nemesis');
     const faults = (explore.nemesis ?? []).filter(() => source === undefined || chance(50, source));
@@ -160,7 +160,7 @@ class Swarm {
 
   /** Returns whether a setting changes a field that the user set. */
   #overridesUser(path: string, value: unknown): boolean {
-    if (!this.#options.fixed?.includes(path)) return false;
+    if (!this.#options.fixedPaths?.includes(path)) return false;
     const [before, after] = [this.#resolveSettings([]), this.#resolveSettings([formatOverride(path, value)])];
     return !('plan' in before && 'plan' in after && isDeepStrictEqual(before.plan, after.plan));
   }
@@ -184,14 +184,17 @@ function choicesOf(dimension: string, choices: unknown): readonly string[] {
   ]);
 }
 
-function checkPinned(pinned: PinnedChoices, variants: { readonly [dimension: string]: object }): void {
+function checkPinnedChoices(
+  pinnedChoices: PinnedChoices,
+  variants: { readonly [dimension: string]: object },
+): void {
   const all = [...new Set(Object.entries(variants).flatMap(([name, choices]) => choicesOf(name, choices)))];
-  const wrong = Object.entries(pinned)
+  const unknownChoice = Object.entries(pinnedChoices)
     .map((pair) => pair.join('='))
     .find((one) => !all.includes(one));
-  if (wrong !== undefined)
+  if (unknownChoice !== undefined)
     throw new UnexplorableError(
-      `--variant ${wrong}: the plan has ${all.length === 0 ? 'no variants' : all.join(', ')}`,
+      `--variant ${unknownChoice}: the plan has ${all.length === 0 ? 'no variants' : all.join(', ')}`,
     );
 }
 
@@ -199,8 +202,8 @@ function checkPinned(pinned: PinnedChoices, variants: { readonly [dimension: str
 function nonEmpty<T>(items: readonly T[], random: Random | undefined): readonly T[] {
   if (random === undefined) return items;
   const percent = pick([20, 50, 80], random);
-  const kept = items.filter(() => chance(percent, random));
-  return kept.length > 0 ? kept : [pick(items, random)];
+  const keptItems = items.filter(() => chance(percent, random));
+  return keptItems.length > 0 ? keptItems : [pick(items, random)];
 }
 
 function formatOverride(path: string, value: unknown): string {
@@ -209,6 +212,6 @@ function formatOverride(path: string, value: unknown): string {
 
 function firstProblem({ problems }: Extract<ResolveResult, { problems: unknown }>): string {
   const { path, message, expected, option } = problems[0]!;
-  const where = option === undefined ? path : option.replace(/^--set /, '');
-  return `${where}: ${message}${expected === undefined || message.includes(expected) ? '' : `; expected ${expected}`}`;
+  const location = option === undefined ? path : option.replace(/^--set /, '');
+  return `${location}: ${message}${expected === undefined || message.includes(expected) ? '' : `; expected ${expected}`}`;
 }

@@ -6,14 +6,14 @@ import { getActiveResourcesInfo } from 'node:process';
 import { fileURLToPath } from 'node:url';
 import { BroadcastChannel } from 'node:worker_threads';
 import { afterEach, expect, test } from 'vitest';
-import { LOOPING } from './fixtures/odd-worker.ts';
-import { planFrom, SMALL } from './fixtures/plans.ts';
+import { LOOP_CHANNEL_NAME } from './fixtures/odd-worker.ts';
+import { planFrom, SMALL_PLAN } from './fixtures/plans.ts';
 import type { SeedOutcome } from './outcome.ts';
 import { seedThreads, type Threads } from './threads.ts';
 import { builtModule } from '../built.ts';
 
 const workerModule = builtModule(import.meta.url, 'fixtures/odd-worker');
-const plan = planFrom(SMALL);
+const plan = planFrom(SMALL_PLAN);
 let threads: Threads;
 afterEach(() => threads.close());
 
@@ -95,7 +95,7 @@ test(
   async () => {
     startThreads();
     const end = new AbortController();
-    const channel = new BroadcastChannel(LOOPING);
+    const channel = new BroadcastChannel(LOOP_CHANNEL_NAME);
     const bothLoop = new Promise<void>((resolve) => {
       let looping = 0;
       channel.onmessage = () => ++looping === 2 && resolve();

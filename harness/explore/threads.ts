@@ -48,13 +48,15 @@ export function seedThreads({ threads, limit, memory, worker = WORKER_MODULE }: 
   async function run(plan: Plan, signal: AbortSignal): Promise<SeedOutcome> {
     const isAborted = (): boolean => signal.aborted || isClosed;
     if (isAborted()) return { kind: 'aborted' };
-    const late = new AbortController();
-    const timer = setTimeout(() => late.abort(), limit);
+    const timerController = new AbortController();
+    const timer = setTimeout(() => timerController.abort(), limit);
     try {
-      return (await pool.run(plan, { signal: AbortSignal.any([signal, late.signal]) })) as SeedOutcome;
+      return (await pool.run(plan, {
+        signal: AbortSignal.any([signal, timerController.signal]),
+      })) as SeedOutcome;
     } catch (error) {
       if (isAborted()) return { kind: 'aborted' };
-      if (late.signal.aborted) return { kind: 'hung', limit };
+      if (timerController.signal.aborted) return { kind: 'hung', limit };
       return {
         kind: 'crashed',
         error: error instanceof Error ? (error.stack ?? error.message) : String(error),

@@ -29,8 +29,15 @@ function appendCampaign(
 }
 
 test('each campaign adds a line to the trend file, and is compared with the previous one', () => {
-  expect(appendCampaign({ crash: 0, disk: 1 })).toMatchObject({ before: undefined, gained: [], lost: [] });
-  expect(appendCampaign({ crash: 1, disk: 0 })).toMatchObject({ gained: ['crash'], lost: ['disk'] });
+  expect(appendCampaign({ crash: 0, disk: 1 })).toMatchObject({
+    previousLine: undefined,
+    gainedItems: [],
+    lostItems: [],
+  });
+  expect(appendCampaign({ crash: 1, disk: 0 })).toMatchObject({
+    gainedItems: ['crash'],
+    lostItems: ['disk'],
+  });
   expect(readTrend(trendFile).map(({ never }) => never)).toEqual([
     ['crash', 'mark leader'],
     ['disk', 'mark leader'],
@@ -39,16 +46,16 @@ test('each campaign adds a line to the trend file, and is compared with the prev
 
 test('the coverage trend does not report a value that was removed from the plan as newly covered', () => {
   appendCampaign({ 'nodes 7': 0 });
-  expect(appendCampaign({}).gained).toEqual([]);
+  expect(appendCampaign({}).gainedItems).toEqual([]);
 });
 
 test.each([{ host: 'process' }, { shard: '1/2' }])(
   'a campaign with %o is compared only with earlier campaigns of the same settings',
   (other) => {
     appendCampaign({ crash: 1 });
-    expect(appendCampaign({ crash: 0 }, other).before).toBeUndefined();
-    expect(appendCampaign({ crash: 1 }).gained).toEqual([]);
-    expect(appendCampaign({ crash: 1 }, other).gained).toEqual(['crash']);
+    expect(appendCampaign({ crash: 0 }, other).previousLine).toBeUndefined();
+    expect(appendCampaign({ crash: 1 }).gainedItems).toEqual([]);
+    expect(appendCampaign({ crash: 1 }, other).gainedItems).toEqual(['crash']);
   },
 );
 
@@ -60,7 +67,7 @@ test.each<[string, (text: string) => string]>([
 ])('a coverage trend file saved with %s can be appended to', (_, saved) => {
   appendCampaign({ crash: 0 });
   writeFileSync(trendFile, saved(readFileSync(trendFile, 'utf8')));
-  expect(appendCampaign({ crash: 1 }).gained).toEqual(['crash']);
+  expect(appendCampaign({ crash: 1 }).gainedItems).toEqual(['crash']);
   expect(readTrend(trendFile)).toHaveLength(2);
 });
 

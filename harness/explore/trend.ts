@@ -23,11 +23,11 @@ export type TrendLine = z.infer<typeof lineSchema>;
 export interface Trend {
   readonly line: TrendLine;
   /** The last line of the same plan, host and shard; undefined for the first. */
-  readonly before: TrendLine | undefined;
+  readonly previousLine: TrendLine | undefined;
   /** Items covered in this campaign that the previous campaign missed. */
-  readonly gained: readonly string[];
+  readonly gainedItems: readonly string[];
   /** Items missed in this campaign that the previous campaign did not miss. */
-  readonly lost: readonly string[];
+  readonly lostItems: readonly string[];
 }
 
 class NoTrend extends Error {
@@ -39,7 +39,7 @@ export function addToTrend(file: string, report: ExplorationReport, now: Date, s
   const { plan, tally, marks } = report;
   const host = isSimulator(report.host) ? undefined : report.host;
   const text = textOf(file);
-  const before = parseTrendLines(text, file)
+  const previousLine = parseTrendLines(text, file)
     .filter((line) => line.plan === plan && line.host === host && line.shard === shard)
     .at(-1);
   const seedsBy = seedsByName(report);
@@ -60,10 +60,11 @@ export function addToTrend(file: string, report: ExplorationReport, now: Date, s
   appendFileSync(file, `${isOpen ? end : ''}${JSON.stringify(line)}${end}`);
   return {
     line,
-    before,
+    previousLine,
     // A coverage item that the plan no longer has counts as neither gained nor lost.
-    gained: before?.never.filter((name) => (seedsBy.get(name) ?? 0) > 0) ?? [],
-    lost: before === undefined ? [] : line.never.filter((name) => !before.never.includes(name)),
+    gainedItems: previousLine?.never.filter((name) => (seedsBy.get(name) ?? 0) > 0) ?? [],
+    lostItems:
+      previousLine === undefined ? [] : line.never.filter((name) => !previousLine.never.includes(name)),
   };
 }
 

@@ -12,23 +12,23 @@ export interface Triage {
   readonly status: 'valid' | 'invalid' | 'known' | 'unknown' | 'crashed' | 'hung';
   /** The new findings, or the error of a seed without a verdict. */
   readonly failures: readonly Finding[];
-  readonly known: readonly Finding[];
+  readonly knownFindings: readonly Finding[];
 }
 
 /** `variant` is what the seed's variant expects, if anything. */
 export function triage(
   outcome: FinishedSeed,
-  known: KnownSignatures,
+  knownSignatures: KnownSignatures,
   variant: Expectation | undefined,
 ): Triage {
   if (outcome.kind !== 'judged')
-    return { status: outcome.kind, failures: [describeSeedError(outcome)], known: [] };
+    return { status: outcome.kind, failures: [describeSeedError(outcome)], knownFindings: [] };
   const { verdict, findings, undecided } = outcome;
   const isKnown = (finding: Finding): boolean =>
-    isListed(finding, known) || (variant !== undefined && isDocumented(finding, variant));
+    isListed(finding, knownSignatures) || (variant !== undefined && isDocumented(finding, variant));
   const divided = {
     failures: findings.filter((finding) => !isKnown(finding)),
-    known: findings.filter(isKnown),
+    knownFindings: findings.filter(isKnown),
   };
   if (divided.failures.length > 0) return { status: 'invalid', ...divided };
   if (findings.length === 0) return { status: verdict === 'valid' ? 'valid' : 'unknown', ...divided };

@@ -2,13 +2,13 @@
 import { describe, expect, test } from 'vitest';
 import type { RecordedFault } from '../../nemesis/index.ts';
 import { resolvePlan, type Plan } from '../plan/index.ts';
-import { catalogue, planFrom, SMALL } from './fixtures/plans.ts';
+import { catalogue, planFrom, SMALL_PLAN } from './fixtures/plans.ts';
 import { faultsAndOverlaps, VariationCoverage } from './variation-coverage.ts';
 import { searchForMarks } from './reach.ts';
 import { buildSpace } from './space.ts';
 import { drawVariation, planForVariation } from './variation.ts';
 
-const PLAN_WITH_EXPLORE = `${SMALL}
+const PLAN_WITH_EXPLORE = `${SMALL_PLAN}
 explore:
   nodes: [3, 5]
   keys: { min: 1, max: 1000 }
@@ -40,11 +40,11 @@ describe('values and faults', () => {
   const missing = (): VariationCoverage => new VariationCoverage(buildSpace(plan, catalogue));
 
   test("a campaign's coverage counts the seeds of each plan setting and fault, and a sampled value counts as covered", () => {
-    const meetings = missing();
+    const coverage = missing();
     const space = buildSpace(plan, catalogue);
     for (let seed = 0; seed < 200; seed++)
-      meetings.add(planForVariation(space, drawVariation(space, seed), seed), ['crash']);
-    const seeds = new Map(meetings.all.map((met) => [met.name, met.seeds]));
+      coverage.add(planForVariation(space, drawVariation(space, seed), seed), ['crash']);
+    const seeds = new Map(coverage.items.map((coveredItem) => [coveredItem.name, coveredItem.seeds]));
     expect(seeds.get('nodes 3')! + seeds.get('nodes 5')!).toBe(200);
     expect(seeds.get('crash')).toBe(200);
     expect(seeds.get('crash with disk')).toBe(0);
@@ -52,17 +52,17 @@ describe('values and faults', () => {
   });
 
   test('the command-line options that explore suggests for an untested plan setting select exactly that setting', () => {
-    for (const { name, kind, reach } of missing().all) {
+    for (const { name, kind, reach } of missing().items) {
       if (kind !== 'value') continue;
       const set = reach.replace(/^--set /, '').replace(/^'(.*)'$/, '$1');
       const resolved = resolvePlan(PLAN_WITH_EXPLORE, 'small.yaml', { set: [set], host: 'sim' }, catalogue);
       if ('problems' in resolved) throw new Error(`${reach}: ${resolved.problems[0]!.message}`);
       const space = buildSpace(resolved.plan, catalogue);
-      const meetings = missing();
+      const coverage = missing();
       for (let seed = 0; seed < 5; seed++)
-        meetings.add(planForVariation(space, drawVariation(space, seed), seed), []);
+        coverage.add(planForVariation(space, drawVariation(space, seed), seed), []);
       expect(
-        meetings.all.find((met) => met.name === name)!.seeds,
+        coverage.items.find((coveredItem) => coveredItem.name === name)!.seeds,
         `${name}: ${reach}`,
       ).toBeGreaterThanOrEqual(4);
     }

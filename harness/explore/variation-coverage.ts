@@ -79,7 +79,7 @@ export class VariationCoverage {
   }
 
   /** All coverage items, rarest first. */
-  get all(): readonly CoveredItem[] {
+  get items(): readonly CoveredItem[] {
     const values = this.#values.map(({ name, seeds, reach }): CoveredItem => ({
       kind: 'value',
       name,
@@ -162,13 +162,13 @@ function rangeBuckets(
 ): readonly ValueBucket[] {
   const [min, max] = [Number(choice.min), Number(choice.max)];
   // For a range from 0, `magnitude` generates nonzero values from `max / 1000` up.
-  const least = min > 0 ? min : max / 1000;
-  if (!(max > least) || max === Infinity) return [];
-  const between = Array.from(
+  const positiveMin = min > 0 ? min : max / 1000;
+  if (!(max > positiveMin) || max === Infinity) return [];
+  const innerBounds = Array.from(
     { length: BUCKETS_PER_RANGE - 1 },
-    (_, at) => least * (max / least) ** ((at + 1) / BUCKETS_PER_RANGE),
+    (_, at) => positiveMin * (max / positiveMin) ** ((at + 1) / BUCKETS_PER_RANGE),
   );
-  const bounds = between.map((bound) => (isInteger ? Math.round(bound) : roundToThreeDigits(bound)));
+  const bounds = innerBounds.map((bound) => (isInteger ? Math.round(bound) : roundToThreeDigits(bound)));
   const starts = [min, ...new Set(bounds.filter((bound) => bound > min && bound <= max))];
   return starts.map((from, at) => {
     const next = starts[at + 1];

@@ -7,20 +7,20 @@ import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { formatProblems, stringifyPlan, type Plan } from '../plan/index.ts';
 import { resolvePlan } from '../plan/resolve.ts';
-import { catalogue, planFrom, SMALL } from './fixtures/plans.ts';
+import { catalogue, planFrom, SMALL_PLAN } from './fixtures/plans.ts';
 import { buildSpace, UnexplorableError } from './space.ts';
 import { drawVariation, mutate, planForVariation } from './variation.ts';
 import { caseCount } from '../../testing/same-draws.ts';
 
 const seedArbitrary = fc.nat(2 ** 32 - 1);
 const BASE_PLANS = {
-  'a plan that says nothing': SMALL,
-  'its own faults': `${SMALL}nemesis: [{ fault: partition, shape: one, every: 3s, for: 1s }, { fault: pause, target: n3, every: 4s }]\n`,
-  'as fast as possible': SMALL.replace('200/s', 'max'),
-  register: SMALL.replace('name: kv', 'name: register'),
-  'one node': `${SMALL}explore: { nodes: 1, faults: all, lanes: { min: 0, max: 8 } }\n`,
-  'short runs': `${SMALL}explore: { time: [100ms, 1s], nodes: [2, 9], faults: all, lanes: 6 }\n`,
-  everything: `${SMALL}
+  'a plan that says nothing': SMALL_PLAN,
+  'its own faults': `${SMALL_PLAN}nemesis: [{ fault: partition, shape: one, every: 3s, for: 1s }, { fault: pause, target: n3, every: 4s }]\n`,
+  'as fast as possible': SMALL_PLAN.replace('200/s', 'max'),
+  register: SMALL_PLAN.replace('name: kv', 'name: register'),
+  'one node': `${SMALL_PLAN}explore: { nodes: 1, faults: all, lanes: { min: 0, max: 8 } }\n`,
+  'short runs': `${SMALL_PLAN}explore: { time: [100ms, 1s], nodes: [2, 9], faults: all, lanes: 6 }\n`,
+  everything: `${SMALL_PLAN}
 require: { okOps: 500, marks: [leader] }
 explore:
   nodes: { min: 1, max: 9 }
@@ -42,9 +42,9 @@ explore:
 };
 
 function roundTrip(plan: Plan): Plan {
-  const again = resolvePlan(stringifyPlan(plan), 'p.yaml', {}, catalogue);
-  if ('problems' in again) throw new Error(`${formatProblems(again.problems)}\n${stringifyPlan(plan)}`);
-  return again.plan;
+  const reloaded = resolvePlan(stringifyPlan(plan), 'p.yaml', {}, catalogue);
+  if ('problems' in reloaded) throw new Error(`${formatProblems(reloaded.problems)}\n${stringifyPlan(plan)}`);
+  return reloaded.plan;
 }
 
 describe.each(Object.entries(BASE_PLANS))('%s', (_, text) => {
@@ -66,8 +66,8 @@ describe.each(Object.entries(BASE_PLANS))('%s', (_, text) => {
     fc.assert(
       fc.property(seedArbitrary, seedArbitrary, seedArbitrary, (parent, child, grandchild) => {
         const one = mutate(space, drawVariation(space, parent), child);
-        const two = planForVariation(space, mutate(space, one, grandchild), grandchild);
-        expect(roundTrip(two)).toEqual(two);
+        const mutatedPlan = planForVariation(space, mutate(space, one, grandchild), grandchild);
+        expect(roundTrip(mutatedPlan)).toEqual(mutatedPlan);
       }),
       { numRuns: caseCount(40) },
     );
@@ -76,8 +76,8 @@ describe.each(Object.entries(BASE_PLANS))('%s', (_, text) => {
   test('explore generates the same plan variation for the same seed', () => {
     fc.assert(
       fc.property(seedArbitrary, (seed) => {
-        const again = buildSpace(planFrom(text), catalogue);
-        expect(drawVariation(again, seed)).toEqual(drawVariation(space, seed));
+        const rebuiltSpace = buildSpace(planFrom(text), catalogue);
+        expect(drawVariation(rebuiltSpace, seed)).toEqual(drawVariation(space, seed));
       }),
       { numRuns: caseCount(20) },
     );
@@ -91,29 +91,29 @@ const drawPlans = (text: string, count = 400) => {
 const countDistinct = <T>(values: readonly T[]): number =>
   new Set(values.map((value) => JSON.stringify(value))).size;
 
-describe('what varies', () => {
+describe('the settings that explore varies', () => {
   test('plan variations stay within the given ranges and lists, ends included, and change nothing else', () => {
     const all = drawPlans(BASE_PLANS.everything);
-    const within = (values: readonly number[], min: number, max: number): void => {
+    const expectWithin = (values: readonly number[], min: number, max: number): void => {
       expect(Math.min(...values)).toBeGreaterThanOrEqual(min);
       expect(Math.max(...values)).toBeLessThanOrEqual(max);
     };
-    within(
+    expectWithin(
       all.map(({ nodes }) => nodes),
       1,
       9,
     );
-    within(
+    expectWithin(
       all.map(({ rate }) => rate),
       0.5,
       2000,
     );
-    within(
+    expectWithin(
       all.map(({ options }) => Number(options['electionTimeout'])),
       100,
       400,
     );
-    within(
+    expectWithin(
       all.map(({ nemesis }) => nemesis.length),
       1,
       9,
@@ -134,16 +134,16 @@ describe('what varies', () => {
   });
 
   test('explore samples ranges log-uniformly, so 1 to 100 is as likely as 100 to 10,000', () => {
-    const rates = drawPlans(`${SMALL}explore: { rate: { min: 1/s, max: 10000/s } }\n`, 2000).map(
+    const rates = drawPlans(`${SMALL_PLAN}explore: { rate: { min: 1/s, max: 10000/s } }\n`, 2000).map(
       ({ rate }) => rate,
     );
-    const below = rates.filter((rate) => rate < 100).length;
+    const lowRateCount = rates.filter((rate) => rate < 100).length;
     // Log-uniform sampling puts half of the rates below 100. The margin is seven standard deviations.
-    expect(Math.abs(below - 1000)).toBeLessThan(160);
+    expect(Math.abs(lowRateCount - 1000)).toBeLessThan(160);
   });
 
   test('by default, explore varies sizes, clients, rate, keys, faults and operations, but nothing that fails a correct system', () => {
-    const all = drawPlans(SMALL);
+    const all = drawPlans(SMALL_PLAN);
     expect(new Set(all.map(({ nodes }) => nodes))).toEqual(new Set([3, 4, 5]));
     for (const part of ['clients', 'rate', 'keys', 'opTimeout', 'ops', 'nemesis'] as const)
       expect(countDistinct(all.map((one) => one[part])), part).toBeGreaterThan(3);
@@ -164,8 +164,9 @@ describe('what varies', () => {
   });
 
   test("a variation that explore generates keeps the plan's own faults unchanged", () => {
-    const own = planFrom(BASE_PLANS['its own faults']).nemesis;
-    for (const { nemesis } of drawPlans(BASE_PLANS['its own faults'], 50)) expect(nemesis).toEqual(own);
+    const planFaults = planFrom(BASE_PLANS['its own faults']).nemesis;
+    for (const { nemesis } of drawPlans(BASE_PLANS['its own faults'], 50))
+      expect(nemesis).toEqual(planFaults);
   });
 
   test('explore.faults replaces the faults of the plan', () => {
@@ -180,7 +181,10 @@ describe('what varies', () => {
   });
 
   test('changing the explored range of one setting does not change the values sampled for the others', () => {
-    const [a, b] = [drawPlans(SMALL, 50), drawPlans(`${SMALL}explore: { keys: 7, clients: [1, 2] }\n`, 50)];
+    const [a, b] = [
+      drawPlans(SMALL_PLAN, 50),
+      drawPlans(`${SMALL_PLAN}explore: { keys: 7, clients: [1, 2] }\n`, 50),
+    ];
     expect(b.map(({ rate, ops, nemesis }) => ({ rate, ops, nemesis }))).toEqual(
       a.map(({ rate, ops, nemesis }) => ({ rate, ops, nemesis })),
     );
@@ -192,7 +196,7 @@ describe('the required number of operations', () => {
     const space = buildSpace(planFrom(text), catalogue);
     return planForVariation(space, { ...drawVariation(space, 1), rate, time }, 1).require.okOps;
   };
-  const text = `${SMALL}require: { okOps: 400 }\n`; // the plan invokes 2000 operations
+  const text = `${SMALL_PLAN}require: { okOps: 400 }\n`; // the plan invokes 2000 operations
 
   test("explore scales the required number of successful operations with the load, up to the plan's own value", () => {
     expect(okOps(text, 200, 10_000)).toBe(400);
@@ -220,14 +224,17 @@ describe('a mutation', () => {
 
 test('explore never generates an operation type to which the plan gives no weight', () => {
   const functions = (text: string): string[] => Object.keys(buildSpace(planFrom(text), catalogue).ops).sort();
-  expect(functions(SMALL.replace('keys: 3', 'keys: 3, ops: { get: 2, put: 1 }'))).toEqual(['get', 'put']);
-  expect(functions(SMALL)).toEqual(['append', 'cas', 'delete', 'get', 'put']);
+  expect(functions(SMALL_PLAN.replace('keys: 3', 'keys: 3, ops: { get: 2, put: 1 }'))).toEqual([
+    'get',
+    'put',
+  ]);
+  expect(functions(SMALL_PLAN)).toEqual(['append', 'cas', 'delete', 'get', 'put']);
 });
 
 test('a plan that explore generates with compare-and-set also has an operation that writes', () => {
-  const space = buildSpace(planFrom(SMALL), catalogue);
-  const drawn = Array.from({ length: 200 }, (_, seed) => drawVariation(space, seed).ops);
-  const withCas = drawn.filter((ops) => 'cas' in ops);
+  const space = buildSpace(planFrom(SMALL_PLAN), catalogue);
+  const drawnWeights = Array.from({ length: 200 }, (_, seed) => drawVariation(space, seed).ops);
+  const withCas = drawnWeights.filter((ops) => 'cas' in ops);
   expect(withCas.length).toBeGreaterThan(20);
   expect(withCas.filter((ops) => !('put' in ops || 'append' in ops))).toEqual([]);
 });

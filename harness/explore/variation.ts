@@ -131,25 +131,26 @@ function drawOptions({ options, counts }: Space, seed: number): OptionValues {
 }
 
 function drawOps({ ops }: Space, seed: number): Variation['ops'] {
-  const drawn = Object.entries(ops).map(
+  const drawnWeights = Object.entries(ops).map(
     ([f, choice]) => [f, drawChoice(choice, randomStream(seed, 'explore', 'ops', f), Math.round)] as const,
   );
-  const only = drawn.filter(([, weight]) => weight > 0);
+  const positiveWeights = drawnWeights.filter(([, weight]) => weight > 0);
   // A workload with only one type of operation cannot show a violation, so add a second type.
-  const missing = drawn.filter(([f, weight]) => weight === 0 && maxOfChoice(ops[f]!) > 0);
-  if (only.length > 1 || missing.length === 0) return Object.fromEntries(only);
+  const missing = drawnWeights.filter(([f, weight]) => weight === 0 && maxOfChoice(ops[f]!) > 0);
+  if (positiveWeights.length > 1 || missing.length === 0) return Object.fromEntries(positiveWeights);
   const [f] = pick(missing, randomStream(seed, 'explore', 'ops'));
-  return Object.fromEntries([...only, [f, maxOfChoice(ops[f]!)]]);
+  return Object.fromEntries([...positiveWeights, [f, maxOfChoice(ops[f]!)]]);
 }
 
 /**
  * A compare-and-set expects a written value, so without a function that writes it could never succeed. Any other mix
  * without one only reads and deletes empty keys, which wastes seconds of a program's campaign.
  */
-function withWrites({ ops, isProgram }: Space, drawn: Variation['ops']): Variation['ops'] {
-  if (!(isProgram || 'cas' in drawn) || WRITE_FUNCTIONS.some((f) => f in drawn)) return drawn;
+function withWrites({ ops, isProgram }: Space, drawnWeights: Variation['ops']): Variation['ops'] {
+  if (!(isProgram || 'cas' in drawnWeights) || WRITE_FUNCTIONS.some((f) => f in drawnWeights))
+    return drawnWeights;
   const write = WRITE_FUNCTIONS.find((f) => ops[f] !== undefined && maxOfChoice(ops[f]) > 0);
-  return write === undefined ? drawn : { ...drawn, [write]: maxOfChoice(ops[write]!) };
+  return write === undefined ? drawnWeights : { ...drawnWeights, [write]: maxOfChoice(ops[write]!) };
 }
 
 function drawSim({ sim }: Space, seed: number): SimSettings {
@@ -170,11 +171,11 @@ function drawSim({ sim }: Space, seed: number): SimSettings {
   };
 }
 
-function drawNemesis(space: Space, seed: number, scene: RunDimensions): readonly NemesisEntry[] {
+function drawNemesis(space: Space, seed: number, dimensions: RunDimensions): readonly NemesisEntry[] {
   const { base, faults, lanes } = space;
   if (faults === undefined) return base.nemesis;
   const draw = faults.program?.dense === undefined ? drawFaults : drawDenseFaults;
-  return draw(seed, drawInteger(lanes, seed, 'lanes'), faults, scene);
+  return draw(seed, drawInteger(lanes, seed, 'lanes'), faults, dimensions);
 }
 
 /** Replaces the entries that no longer fit the variation. */
@@ -192,22 +193,26 @@ function refitNemesis(
   );
 }
 
-function mixOptions(parent: OptionValues, fresh: OptionValues, int: (bound: number) => number): OptionValues {
+function mixOptions(
+  parent: OptionValues,
+  freshValues: OptionValues,
+  int: (bound: number) => number,
+): OptionValues {
   return Object.fromEntries(
-    Object.entries(parent).map(([name, value]) => [name, int(3) === 0 ? fresh[name]! : value]),
+    Object.entries(parent).map(([name, value]) => [name, int(3) === 0 ? freshValues[name]! : value]),
   );
 }
 
 /** Replaces one of the parent's entries with a fresh one, adds a fresh one, or removes one. */
 function mixLanes(
   parent: readonly NemesisEntry[],
-  fresh: readonly NemesisEntry[],
+  freshEntries: readonly NemesisEntry[],
   int: (bound: number) => number,
 ): readonly NemesisEntry[] {
   const place = int(parent.length + 1);
-  const added = fresh.length > 0 ? [fresh[int(fresh.length)]!] : [];
-  const without = parent.filter((_, lane) => lane !== place);
-  return int(4) === 0 && without.length > 0 ? without : [...without, ...added];
+  const added = freshEntries.length > 0 ? [freshEntries[int(freshEntries.length)]!] : [];
+  const otherEntries = parent.filter((_, lane) => lane !== place);
+  return int(4) === 0 && otherEntries.length > 0 ? otherEntries : [...otherEntries, ...added];
 }
 
 function drawInteger(choice: Choice<number>, seed: number, part: string): number {

@@ -19,9 +19,11 @@ export function checkAmountRange(
   const value = ownProperty(entry, field);
   const [min, max] = [ownProperty(value, 'min') ?? value, ownProperty(value, 'max') ?? value].map(parse);
   if (!min || !max || !('value' in min) || !('value' in max)) return [];
-  const wrong = (message: string): Diagnostic[] => [{ path: [...path, field], at: 'value', message }];
-  if (min.value > max.value) return wrong('min is greater than max');
-  return min.value === 0 && max.value === 0 ? wrong(nothing) : [];
+  const diagnosticsFor = (message: string): Diagnostic[] => [
+    { path: [...path, field], at: 'value', message },
+  ];
+  if (min.value > max.value) return diagnosticsFor('min is greater than max');
+  return min.value === 0 && max.value === 0 ? diagnosticsFor(nothing) : [];
 }
 
 export function isZero(value: unknown, parse: ParseAmount): boolean {

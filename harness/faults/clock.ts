@@ -96,19 +96,19 @@ export const clock: FaultDefinition<
         return { ...common, mode, offset: toSpan(offset), period };
     }
   },
-  toWritten(entry) {
+  toPlanFields(entry) {
     const { fault, target, mode } = entry;
     if (entry.mode === 'drift') return { fault, target, mode, drift: collapseSpan(entry.drift) };
     const period = entry.mode === 'strobe' && { period: entry.period };
     return { fault, target, mode, offset: collapseSpan(entry.offset), ...period };
   },
-  validate: (entry, around) => [
-    ...checkFieldsOfOtherModes(entry, around),
-    ...checkAmountRange(entry, around, 'offset', {
+  validate: (entry, validationContext) => [
+    ...checkFieldsOfOtherModes(entry, validationContext),
+    ...checkAmountRange(entry, validationContext, 'offset', {
       parse: parseDurationAmount,
       nothing: 'an offset of 0 has no effect',
     }),
-    ...checkAmountRange(entry, around, 'drift', {
+    ...checkAmountRange(entry, validationContext, 'drift', {
       parse: parseShareAmount,
       nothing: 'a drift of 0 has no effect',
     }),
@@ -117,11 +117,11 @@ export const clock: FaultDefinition<
   scheduleSchema: scheduleEntrySchema,
   validateScheduled: checkSkews,
   toEffect({ fault, skews, period }) {
-    const wrong = Object.entries(skews).map(([node, skew]) => `${node} ${skewText(skew)}`);
-    const about = `${period > 0 ? 'back and forth ' : ''}${wrong.join(' ')}`;
-    return { fault, about, nodes: Object.keys(skews), skews, period };
+    const skewTexts = Object.entries(skews).map(([node, skew]) => `${node} ${skewText(skew)}`);
+    const description = `${period > 0 ? 'back and forth ' : ''}${skewTexts.join(' ')}`;
+    return { fault, about: description, nodes: Object.keys(skews), skews, period };
   },
-  toScheduled: ({ fault, nodes, skews, period }) => ({
+  toScheduleFields: ({ fault, nodes, skews, period }) => ({
     fault,
     skews: Object.fromEntries(Object.entries(skews).filter(([node]) => nodes.includes(node))),
     period,
@@ -182,13 +182,13 @@ const MODES_BY_FIELD: { readonly [field: string]: readonly string[] } = {
   period: ['strobe'],
 };
 
-function checkFieldsOfOtherModes(entry: object, around: ValidationContext): readonly Diagnostic[] {
+function checkFieldsOfOtherModes(entry: object, validationContext: ValidationContext): readonly Diagnostic[] {
   const mode = String(ownProperty(entry, 'mode') ?? defaults.mode);
-  if (!CLOCK_MODES.some((known) => known === mode)) return [];
+  if (!CLOCK_MODES.some((knownMode) => knownMode === mode)) return [];
   return Object.entries(MODES_BY_FIELD).flatMap(([field, modes]) =>
     modes.includes(mode)
       ? []
-      : rejectFieldOfOtherMode(entry, around, field, {
+      : rejectFieldOfOtherMode(entry, validationContext, field, {
           what: `mode ${inBackticks(mode)}`,
           only: `mode ${modes.join(' or ')}`,
         }),

@@ -38,7 +38,7 @@ export const crash: FaultDefinition<
 > = {
   ...nodeFaultEffect,
   entrySchema: planEntrySchema,
-  toWritten: ({ timing: _, ...entry }) => entry,
+  toPlanFields: ({ timing: _, ...entry }) => entry,
 
   scheduleSchema: scheduleEntrySchema,
 

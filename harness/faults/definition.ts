@@ -18,21 +18,21 @@ export interface FaultDefinition<N extends FaultName, Written, Scheduled> {
   /** Converts a parsed entry to a nemesis entry with all defaults filled in. */
   toEntry(written: Written, timing: Timing): EntryOf<N>;
   /** The inverse of `toEntry`, without the timing fields. */
-  toWritten(entry: EntryOf<N>): Omit<Written, 'every' | 'for' | 'after' | 'always' | 'on' | 'until'>;
+  toPlanFields(entry: EntryOf<N>): Omit<Written, 'every' | 'for' | 'after' | 'always' | 'on' | 'until'>;
   /** Reports fields that conflict or would have no effect. `entry` is the raw user input. */
-  validate(entry: object, around: ValidationContext): readonly Diagnostic[];
+  validate(entry: object, validationContext: ValidationContext): readonly Diagnostic[];
 
   /** Schema of an entry in `schedule`, which has no random values. */
   readonly scheduleSchema: FieldsSchema<Scheduled>;
   /** Like `validate`, for an entry of `schedule`. */
-  validateScheduled?(entry: object, around: ValidationContext): readonly Diagnostic[];
+  validateScheduled?(entry: object, validationContext: ValidationContext): readonly Diagnostic[];
   toEffect(scheduled: Omit<Scheduled, 'at' | 'for'>): EffectOf<N>;
-  toScheduled(effect: EffectOf<N>): Omit<Scheduled, 'at' | 'for'>;
+  toScheduleFields(effect: EffectOf<N>): Omit<Scheduled, 'at' | 'for'>;
 
   /** Describes an entry without its timing: `pause the leader`. */
   describe(entry: EntryOf<N>): string;
   /** Formats the evidence that the fault took effect, in parentheses after a space. Empty if there is none. */
-  evidence(shown: FaultEvidence): string;
+  evidence(shownEvidence: FaultEvidence): string;
 
   readonly exploration: FaultExploration;
   /** Returns the manual faults that the dashboard offers. */
@@ -63,7 +63,7 @@ interface FaultExploration {
   /** The fault may be generated with a duration of zero. */
   readonly mayBeInstant?: true;
   /** Generated only if the plan asks for the fault, because it breaks a guarantee that nodes may rely on. */
-  readonly onlyIfAsked?: true;
+  readonly isOptIn?: true;
   /** Never generated, because only a plan can supply the parameters. */
   readonly isNeverDrawn?: true;
   /** Minimum number of nodes. Defaults to 1. */

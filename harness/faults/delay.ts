@@ -39,35 +39,35 @@ export const delay: FaultDefinition<
 > = {
   entrySchema: planEntrySchema,
   toEntry: ({ fault, links, delay, jitter }, timing) => ({ fault, links, delay, jitter, timing }),
-  toWritten: ({ timing: _, ...entry }) => entry,
+  toPlanFields: ({ timing: _, ...entry }) => entry,
   validate: checkAmounts,
 
   scheduleSchema: scheduleEntrySchema,
   validateScheduled: checkAmounts,
   toEffect({ fault, delay, jitter, ...written }) {
     const links = pairedLinks(written.links).flat();
-    const most = jitter > 0 ? ` to ${formatDuration(nanoseconds(delay + jitter))}` : '';
-    const about = `${plural(links.length, 'link')} +${formatDuration(delay)}${most}`;
-    return { fault, about, links, delay, jitter };
+    const jitterSuffix = jitter > 0 ? ` to ${formatDuration(nanoseconds(delay + jitter))}` : '';
+    const description = `${plural(links.length, 'link')} +${formatDuration(delay)}${jitterSuffix}`;
+    return { fault, about: description, links, delay, jitter };
   },
-  toScheduled: ({ fault, links, delay, jitter }) => ({ fault, links, delay, jitter }),
+  toScheduleFields: ({ fault, links, delay, jitter }) => ({ fault, links, delay, jitter }),
 
   describe({ links, delay, jitter }) {
-    const more = jitter > 0 ? ` + 0…${milliseconds(jitter)}` : '';
-    return `delay ${linkSetText(links)} by ${milliseconds(delay)}${more}`;
+    const jitterSuffix = jitter > 0 ? ` + 0…${milliseconds(jitter)}` : '';
+    return `delay ${linkSetText(links)} by ${milliseconds(delay)}${jitterSuffix}`;
   },
   evidence: () => '',
 
   exploration: {
     mayBeAlways: true,
     draw(drawing) {
-      const { dimensions, always, random } = drawing;
+      const { dimensions, isAlwaysActive, random } = drawing;
       // A permanent delay must be short enough for the system to keep serving requests.
-      const most = always ? Math.min(20, longestDelay(dimensions)) : longestDelay(dimensions);
+      const maxDelay = isAlwaysActive ? Math.min(20, longestDelay(dimensions)) : longestDelay(dimensions);
       return {
         links: drawLinks(drawing),
-        delay: drawnDuration(logUniform(0.5, most, random)),
-        jitter: chance(30, random) ? '0s' : drawnDuration(logUniform(0.5, most, random)),
+        delay: drawnDuration(logUniform(0.5, maxDelay, random)),
+        jitter: chance(30, random) ? '0s' : drawnDuration(logUniform(0.5, maxDelay, random)),
       };
     },
   },

@@ -50,17 +50,22 @@ export const disk: FaultDefinition<
   entrySchema: planEntrySchema,
   toEntry: ({ fault, target, trouble, delay = SLOW_DISK }, timing) =>
     trouble === 'slow' ? { fault, target, trouble, delay, timing } : { fault, target, trouble, timing },
-  toWritten: ({ timing: _, ...entry }) => entry,
+  toPlanFields: ({ timing: _, ...entry }) => entry,
   validate: checkDelay,
 
   scheduleSchema: scheduleEntrySchema,
   validateScheduled: checkDelay,
   toEffect({ fault, nodes, trouble, delay = SLOW_DISK }) {
     const isSlow = trouble === 'slow';
-    const about = `${trouble}${isSlow ? ` +${formatDuration(delay)}` : ''} ${nodes.join(' ')}`;
-    return { fault, about, nodes, trouble: isSlow ? { kind: trouble, delay } : { kind: trouble } };
+    const description = `${trouble}${isSlow ? ` +${formatDuration(delay)}` : ''} ${nodes.join(' ')}`;
+    return {
+      fault,
+      about: description,
+      nodes,
+      trouble: isSlow ? { kind: trouble, delay } : { kind: trouble },
+    };
   },
-  toScheduled: ({ fault, nodes, trouble }) => ({
+  toScheduleFields: ({ fault, nodes, trouble }) => ({
     fault,
     nodes: [...nodes],
     trouble: trouble.kind,
@@ -68,9 +73,9 @@ export const disk: FaultDefinition<
   }),
 
   describe(entry) {
-    const how = { slow: 'slow', fail: 'fails', full: 'is full' }[entry.trouble];
-    const by = entry.trouble === 'slow' ? ` by ${milliseconds(entry.delay)}` : '';
-    return `disk of ${describeTarget(entry.target)} ${how}${by}`;
+    const faultText = { slow: 'slow', fail: 'fails', full: 'is full' }[entry.trouble];
+    const delaySuffix = entry.trouble === 'slow' ? ` by ${milliseconds(entry.delay)}` : '';
+    return `disk of ${describeTarget(entry.target)} ${faultText}${delaySuffix}`;
   },
   evidence({ disks }) {
     if (!isObject(disks)) return '';
@@ -87,9 +92,9 @@ export const disk: FaultDefinition<
           trouble: 'slow',
           delay: drawnDuration(logUniform(5, 1500, random)),
         };
-      const trouble = pick(DISK_FAULT_KINDS, random);
+      const faultKind = pick(DISK_FAULT_KINDS, random);
       const delay = drawnDuration(logUniform(1, Math.min(300, dimensions.time / 20), random));
-      return { target: drawTarget(drawing), trouble, ...(trouble === 'slow' && { delay }) };
+      return { target: drawTarget(drawing), trouble: faultKind, ...(faultKind === 'slow' && { delay }) };
     },
   },
   manualFaults: (offer) => [
@@ -122,11 +127,11 @@ function sumDiskCounter(disks: { readonly [node: string]: Json }, name: string):
   }, 0);
 }
 
-function checkDelay(entry: object, around: ValidationContext): Diagnostic[] {
-  const trouble = ownProperty(entry, 'trouble') ?? defaults.trouble;
-  if (trouble !== 'fail' && trouble !== 'full') return [];
-  return rejectFieldOfOtherMode(entry, around, 'delay', {
-    what: `trouble ${inBackticks(trouble)}`,
+function checkDelay(entry: object, validationContext: ValidationContext): Diagnostic[] {
+  const faultKind = ownProperty(entry, 'trouble') ?? defaults.trouble;
+  if (faultKind !== 'fail' && faultKind !== 'full') return [];
+  return rejectFieldOfOtherMode(entry, validationContext, 'delay', {
+    what: `trouble ${inBackticks(faultKind)}`,
     only: 'trouble slow',
   });
 }

@@ -35,13 +35,13 @@ export const doFault: FaultDefinition<
 > = {
   entrySchema: planEntrySchema,
   toEntry: ({ fault, run, target }, timing) => ({ fault, run, target, timing }),
-  toWritten: ({ timing: _, ...entry }) => entry,
+  toPlanFields: ({ timing: _, ...entry }) => entry,
   validate: checkAction,
 
   scheduleSchema: scheduleEntrySchema,
   validateScheduled: checkAction,
   toEffect: ({ fault, nodes, run }) => ({ fault, about: `${run} on ${nodes.join(' ')}`, nodes, run }),
-  toScheduled: ({ fault, nodes, run }) => ({ fault, nodes: [...nodes], run }),
+  toScheduleFields: ({ fault, nodes, run }) => ({ fault, nodes: [...nodes], run }),
 
   describe: ({ run, target }) => `${run} on ${describeTarget(target)}`,
   evidence: () => '',

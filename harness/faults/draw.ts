@@ -31,8 +31,8 @@ export function chance(percent: number, random: Random): boolean {
 export function logUniform(min: number, max: number, random: Random): number {
   if (min >= max) return min;
   if (min === 0 && random.int(8) === 0) return 0;
-  const least = min > 0 ? min : max / 1000;
-  return least * (max / least) ** (random.int(RANDOM_RESOLUTION) / (RANDOM_RESOLUTION - 1));
+  const positiveMin = min > 0 ? min : max / 1000;
+  return positiveMin * (max / positiveMin) ** (random.int(RANDOM_RESOLUTION) / (RANDOM_RESOLUTION - 1));
 }
 
 /** Returns a log-uniform integer from `min` to `max`, inclusive. */

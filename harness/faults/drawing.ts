@@ -54,7 +54,7 @@ export interface FaultDrawContext {
   /** Whether a mark triggers the fault. */
   readonly isTriggered: boolean;
   /** Whether the fault is active during the whole run. */
-  readonly always: boolean;
+  readonly isAlwaysActive: boolean;
   readonly random: Random;
 }
 
@@ -63,8 +63,8 @@ export type DrawnFields = {
   readonly [field: string]: string | boolean | { readonly [part: string]: string | number };
 };
 
-export function drawTarget({ dimensions, isTriggered: triggered, random }: FaultDrawContext): NamedTarget {
-  if (triggered && chance(60, random)) return 'trigger';
+export function drawTarget({ dimensions, isTriggered, random }: FaultDrawContext): NamedTarget {
+  if (isTriggered && chance(60, random)) return 'trigger';
   return pick(
     NAMED_TARGETS.filter((name) => name !== 'trigger' && (NODES_FOR_TARGET[name] ?? 1) <= dimensions.nodes),
     random,

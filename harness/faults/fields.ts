@@ -33,8 +33,8 @@ export const targetSchema = z.codec(
   z.custom<Target>(),
   {
     decode: (input, { issues }): Target => {
-      const named = NAMED_TARGETS.find((name): name is NamedTarget => name === input);
-      if (named !== undefined) return named;
+      const namedTarget = NAMED_TARGETS.find((name): name is NamedTarget => name === input);
+      if (namedTarget !== undefined) return namedTarget;
       if (typeof input === 'string' && NODE_ID.test(input)) return { node: input };
       // Accept any name here. The second validation pass checks that the system has such a role, kind, process or node.
       if (typeof input === 'string' && GROUP_NAME.test(input)) return { role: input };

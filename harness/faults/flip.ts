@@ -45,7 +45,7 @@ export const flip: FaultDefinition<
 > = {
   entrySchema: planEntrySchema,
   toEntry: ({ fault, target }, timing) => ({ fault, target, timing }),
-  toWritten: ({ timing: _, ...entry }) => entry,
+  toPlanFields: ({ timing: _, ...entry }) => entry,
   validate(_, { path, nodes }) {
     if (nodes === undefined || minorityOf(nodes) > 0) return [];
     const message = `a flipped bit can disable a node permanently, and a cluster of ${plural(nodes, 'node')} cannot lose one`;
@@ -55,20 +55,20 @@ export const flip: FaultDefinition<
 
   scheduleSchema: scheduleEntrySchema,
   toEffect: ({ fault, nodes, where }) => ({ fault, about: nodes.join(' '), nodes, where }),
-  toScheduled: ({ fault, nodes, where }) => ({ fault, nodes: [...nodes], where }),
+  toScheduleFields: ({ fault, nodes, where }) => ({ fault, nodes: [...nodes], where }),
 
   describe: ({ target }) => `flip a bit on the disk of ${describeTarget(target)}`,
   evidence({ places, after }) {
     if (!isObject(places)) return '';
-    const told = Object.entries(places).map(([node, place]) =>
+    const flipTexts = Object.entries(places).map(([node, place]) =>
       place === null
         ? `${node}: nothing stored`
         : `${node} ${stringOrEmpty(memberOf(place, 'file'))}:${Number(memberOf(place, 'offset'))}, now ${stringOrEmpty(memberOf(after, node))}`,
     );
-    return ` (${told.join('; ')})`;
+    return ` (${flipTexts.join('; ')})`;
   },
 
-  exploration: { onlyIfAsked: true, minNodes: MIN_NODES, draw: () => ({}) },
+  exploration: { isOptIn: true, minNodes: MIN_NODES, draw: () => ({}) },
   // Not offered as a manual fault, because a flip cannot be undone.
   manualFaults: () => [],
 };

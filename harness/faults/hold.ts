@@ -35,7 +35,7 @@ export const hold: FaultDefinition<
 > = {
   ...nodeFaultEffect,
   entrySchema: planEntrySchema,
-  toWritten: ({ fault }) => ({ fault, target: 'trigger' }),
+  toPlanFields: ({ fault }) => ({ fault, target: 'trigger' }),
   validate: checkHoldEntry,
 
   scheduleSchema: scheduleEntrySchema,

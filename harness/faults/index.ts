@@ -55,13 +55,13 @@ export function definitionOf<N extends FaultName>(
 const allDefinitions = Object.values(catalogue);
 
 /** An entry of a plan's `nemesis`. */
-export const writtenSchema: z.ZodType<WrittenEntry> = faultUnion(
+export const nemesisEntrySchema: z.ZodType<WrittenEntry> = faultUnion(
   allDefinitions.map(({ entrySchema }) => entrySchema),
   'a mapping such as { fault: pause, target: one, every: 5s, for: 1s }',
 );
 
 /** An entry of a plan's `schedule`. */
-export const scheduledSchema: z.ZodType<ScheduledEntry> = faultUnion(
+export const scheduleEntrySchema: z.ZodType<ScheduledEntry> = faultUnion(
   allDefinitions.map(({ scheduleSchema }) => scheduleSchema),
   'a mapping such as { at: 1s, for: 300ms, fault: pause, nodes: [n1] }',
 );

@@ -11,7 +11,7 @@ const MAX_OCCURRENCE = 1_000_000_000;
 
 const operationSchema = z
   .string({ error: OPERATION_EXPECTATION })
-  .refine((given) => (parseOperation(given)?.operation ?? 'write') !== 'write', {
+  .refine((operationText) => (parseOperation(operationText)?.operation ?? 'write') !== 'write', {
     error: OPERATION_EXPECTATION,
   });
 

@@ -13,7 +13,7 @@ export const nodeFaultEffect = {
     timing: Timing,
   ): { fault: Entry['fault']; target: Entry['target']; timing: Timing } => ({ fault, target, timing }),
   toEffect: <Name>({ fault, nodes }: NodeFaultEffect<Name>) => ({ fault, about: nodes.join(' '), nodes }),
-  toScheduled: <Name>({ fault, nodes }: NodeFaultEffect<Name>) => ({ fault, nodes: [...nodes] }),
+  toScheduleFields: <Name>({ fault, nodes }: NodeFaultEffect<Name>) => ({ fault, nodes: [...nodes] }),
 };
 
 export const drawNodeFault = (drawing: FaultDrawContext): DrawnFields => ({ target: drawTarget(drawing) });

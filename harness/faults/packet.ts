@@ -66,7 +66,7 @@ export const packet: FaultDefinition<
       loss: loss ?? (isLossMeant ? defaults.loss : 0),
     };
   },
-  toWritten: ({ timing: _, ...entry }) => entry,
+  toPlanFields: ({ timing: _, ...entry }) => entry,
   validate(entry, { path }) {
     const chances = PROBABILITY_FIELDS.filter((field) => ownProperty(entry, field) !== undefined);
     if (
@@ -92,7 +92,13 @@ export const packet: FaultDefinition<
       ...chances,
     };
   },
-  toScheduled: ({ fault, links, loss, duplicate, reorder }) => ({ fault, links, loss, duplicate, reorder }),
+  toScheduleFields: ({ fault, links, loss, duplicate, reorder }) => ({
+    fault,
+    links,
+    loss,
+    duplicate,
+    reorder,
+  }),
 
   describe: ({ links, loss, duplicate, reorder }) =>
     `packets of ${linkSetText(links)} (${probabilitiesText({ loss, duplicate, reorder })})`,
@@ -103,11 +109,11 @@ export const packet: FaultDefinition<
       const { random } = drawing;
       // Set at least one of the three probabilities, or the fault's default probability would apply.
       const kinds = PROBABILITY_FIELDS.filter(() => chance(50, random));
-      const drawn = kinds.length > 0 ? kinds : (['loss'] as const);
+      const drawnKinds = kinds.length > 0 ? kinds : (['loss'] as const);
       return {
         links: drawLinks(drawing),
         ...Object.fromEntries(
-          drawn.map((kind) => [kind, `${roundToThreeDigits(logUniform(1, 30, random))}%`]),
+          drawnKinds.map((kind) => [kind, `${roundToThreeDigits(logUniform(1, 30, random))}%`]),
         ),
       };
     },

@@ -56,7 +56,7 @@ export const partition: FaultDefinition<
     ...(target !== undefined && { target }),
     timing,
   }),
-  toWritten: ({ timing: _, ...entry }) => entry,
+  toPlanFields: ({ timing: _, ...entry }) => entry,
   validate: checkShape,
 
   scheduleSchema: scheduleEntrySchema,
@@ -64,11 +64,11 @@ export const partition: FaultDefinition<
     const cut = pairedLinks(links).flat();
     return { fault, ...describeCut(cut), links: cut, mode };
   },
-  toScheduled: ({ fault, links, mode }) => ({ fault, links, mode }),
+  toScheduleFields: ({ fault, links, mode }) => ({ fault, links, mode }),
 
   describe({ shape, direction, mode }) {
-    const way = direction === 'both' ? '' : `, direction ${direction}`;
-    return `partition (${shape}${way}${mode === 'stall' ? '' : `, by ${mode}`})`;
+    const directionSuffix = direction === 'both' ? '' : `, direction ${direction}`;
+    return `partition (${shape}${directionSuffix}${mode === 'stall' ? '' : `, by ${mode}`})`;
   },
   evidence({ offered, delivered }) {
     if (typeof offered !== 'number' || typeof delivered !== 'number') return '';
@@ -77,9 +77,9 @@ export const partition: FaultDefinition<
 
   exploration: {
     takesEffectAtOnce: true,
-    draw({ space, dimensions, isTriggered: triggered, random }) {
+    draw({ space, dimensions, isTriggered, random }) {
       // Usually isolate just the node that reached the mark, since that node is at the critical moment.
-      const lone = triggered && shapes.one.minNodes <= dimensions.nodes && chance(60, random);
+      const lone = isTriggered && shapes.one.minNodes <= dimensions.nodes && chance(60, random);
       const shape = lone
         ? 'one'
         : pick(
@@ -91,13 +91,13 @@ export const partition: FaultDefinition<
         shape,
         mode: pick(space.modes, random),
         ...(sided && { direction: chance(60, random) ? 'both' : pick(DIRECTIONS, random) }),
-        ...(targeted && { target: lone || (triggered && chance(50, random)) ? 'trigger' : 'one' }),
+        ...(targeted && { target: lone || (isTriggered && chance(50, random)) ? 'trigger' : 'one' }),
       };
     },
   },
   manualFaults({ nodes, leaderRole }) {
     const cut = { fault: 'partition', direction: 'both', mode: 'stall', timing: MANUAL_TIMING } as const;
-    const alone = nodes.map((node): ManualFaultChoice => ({
+    const singleNodeChoices = nodes.map((node): ManualFaultChoice => ({
       label: `${node} alone`,
       entry: { ...cut, shape: 'one', target: { node } },
     }));
@@ -106,7 +106,7 @@ export const partition: FaultDefinition<
         label: 'partition: cut links',
         choices: [
           { label: `the ${leaderRole} alone`, entry: { ...cut, shape: 'isolate-leader' } },
-          ...alone,
+          ...singleNodeChoices,
           { label: 'a minority from a majority', entry: { ...cut, shape: 'majority-minority' } },
           { label: 'random halves', entry: { ...cut, shape: 'random-halves' } },
           { label: 'a ring of majorities', entry: { ...cut, shape: 'majorities-ring' } },
@@ -123,25 +123,30 @@ function checkShape(entry: object, { path, nodes, shapes }: ValidationContext): 
   const shape = lookup(shapes, name);
   if (shape === undefined) return [];
   const mistakes: Diagnostic[] = [];
-  const wrong = (field: string, at: Diagnostic['at'], message: string, expected: string): void => {
+  const addMistake = (field: string, at: Diagnostic['at'], message: string, expected: string): void => {
     mistakes.push({ path: [...path, field], at, message, expected });
   };
   const fitting = (fits: (other: ValidationContext['shapes']['one']) => boolean): string =>
     oneOf(Object.entries(shapes).flatMap(([other, spec]) => (fits(spec) ? [other] : [])));
-  const shown = inBackticks(String(name));
+  const quotedName = inBackticks(String(name));
 
   if (nodes !== undefined && nodes < shape.minNodes) {
-    const able = fitting(({ minNodes }) => minNodes <= nodes);
-    const message = `shape ${shown} needs at least ${shape.minNodes} nodes; this system has ${nodes}`;
-    wrong('shape', 'value', message, able);
+    const fittingShapes = fitting(({ minNodes }) => minNodes <= nodes);
+    const message = `shape ${quotedName} needs at least ${shape.minNodes} nodes; this system has ${nodes}`;
+    addMistake('shape', 'value', message, fittingShapes);
   }
   const direction = ownProperty(entry, 'direction');
   if (!shape.sided && (direction === 'in' || direction === 'out')) {
-    wrong('direction', 'value', `shape ${shown} isolates no side, so it has no direction`, 'both');
+    addMistake('direction', 'value', `shape ${quotedName} isolates no side, so it has no direction`, 'both');
   }
   if (!shape.targeted && ownProperty(entry, 'target') !== undefined) {
-    const able = fitting(({ targeted }) => targeted);
-    wrong('target', 'name', `shape ${shown} takes no target`, `target only with shape ${able}`);
+    const fittingShapes = fitting(({ targeted }) => targeted);
+    addMistake(
+      'target',
+      'name',
+      `shape ${quotedName} takes no target`,
+      `target only with shape ${fittingShapes}`,
+    );
   }
   return mistakes;
 }

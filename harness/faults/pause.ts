@@ -29,7 +29,7 @@ export const pause: FaultDefinition<
 > = {
   ...nodeFaultEffect,
   entrySchema: planEntrySchema,
-  toWritten: ({ timing: _, ...entry }) => entry,
+  toPlanFields: ({ timing: _, ...entry }) => entry,
 
   scheduleSchema: scheduleEntrySchema,
 

@@ -53,12 +53,12 @@ export const powerLoss: FaultDefinition<
 > = {
   entrySchema: planEntrySchema,
   toEntry: ({ fault, target, loses }, timing) => ({ fault, target, loses, timing }),
-  toWritten: ({ timing: _, ...entry }) => entry,
+  toPlanFields: ({ timing: _, ...entry }) => entry,
   validate: () => [],
 
   scheduleSchema: scheduleEntrySchema,
   toEffect: ({ fault, nodes, loses, seed }) => ({ fault, about: nodes.join(' '), nodes, loses, seed }),
-  toScheduled: ({ fault, nodes, loses, seed }) => ({ fault, nodes: [...nodes], loses, seed }),
+  toScheduleFields: ({ fault, nodes, loses, seed }) => ({ fault, nodes: [...nodes], loses, seed }),
 
   describe: ({ target, loses }) => `cut the power of ${describeTarget(target)} (loses: ${loses})`,
   evidence: crashEvidence,

@@ -15,7 +15,7 @@ export const quiet: FaultDefinition<
 > = {
   entrySchema: planEntrySchema,
   toEntry: ({ fault }, timing) => ({ fault, timing }),
-  toWritten: ({ fault }) => ({ fault }),
+  toPlanFields: ({ fault }) => ({ fault }),
   validate: (entry, { path }) =>
     ownProperty(entry, 'always') === true
       ? [
@@ -29,11 +29,11 @@ export const quiet: FaultDefinition<
 
   scheduleSchema: scheduleEntrySchema,
   toEffect: () => QUIET_EFFECT,
-  toScheduled: ({ fault }) => ({ fault }),
+  toScheduleFields: ({ fault }) => ({ fault }),
 
   describe: () => 'invoke no operations',
   evidence: () => '',
 
-  exploration: { takesEffectAtOnce: true, onlyIfAsked: true, draw: () => ({}) },
+  exploration: { takesEffectAtOnce: true, isOptIn: true, draw: () => ({}) },
   manualFaults: () => [],
 };

@@ -31,7 +31,7 @@ export const shutdown: FaultDefinition<
 > = {
   ...nodeFaultEffect,
   entrySchema: planEntrySchema,
-  toWritten: ({ timing: _, ...entry }) => entry,
+  toPlanFields: ({ timing: _, ...entry }) => entry,
 
   scheduleSchema: scheduleEntrySchema,
 

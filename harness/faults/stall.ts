@@ -31,19 +31,19 @@ export const stall: FaultDefinition<
 > = {
   entrySchema: planEntrySchema,
   toEntry: ({ fault, target }, timing) => ({ fault, clients: target === 'clients' ? 'all' : target, timing }),
-  toWritten: ({ fault, clients }) => ({ fault, target: clients }),
+  toPlanFields: ({ fault, clients }) => ({ fault, target: clients }),
   validate: () => [],
 
   scheduleSchema: scheduleEntrySchema,
   toEffect: ({ clients }) => stallEffect(clients),
-  toScheduled: ({ fault, clients }) => ({ fault, clients: [...clients] }),
+  toScheduleFields: ({ fault, clients }) => ({ fault, clients: [...clients] }),
 
   describe: ({ clients }) => `stall ${CLIENT_LABELS[clients]}`,
   evidence: () => '',
 
   exploration: {
     takesEffectAtOnce: true,
-    onlyIfAsked: true,
+    isOptIn: true,
     draw: ({ random }) => ({ target: pick(['clients', 'one', 'random'], random) }),
   },
   manualFaults: () => [],

@@ -38,7 +38,7 @@ export const upgrade: FaultDefinition<
 > = {
   entrySchema: planEntrySchema,
   toEntry: ({ fault, to, target }, timing) => ({ fault, to, target, timing }),
-  toWritten: ({ timing: _, ...entry }) => entry,
+  toPlanFields: ({ timing: _, ...entry }) => entry,
   validate(entry, { path }): Diagnostic[] {
     if (ownProperty(entry, 'always') !== true) return [];
     return [
@@ -53,7 +53,7 @@ export const upgrade: FaultDefinition<
 
   scheduleSchema: scheduleEntrySchema,
   toEffect: ({ fault, nodes, to }) => ({ fault, about: nodes.join(' '), nodes, to }),
-  toScheduled: ({ fault, nodes, to }) => ({ fault, nodes: [...nodes], to }),
+  toScheduleFields: ({ fault, nodes, to }) => ({ fault, nodes: [...nodes], to }),
 
   describe: ({ to, target }) => `upgrade ${describeTarget(target)} to ${to}, one at a time`,
   evidence({ versions }) {

@@ -11,7 +11,7 @@ export interface Catalogue {
   /** Built-in systems are keyed by name, custom systems by the absolute path of their module. */
   readonly systems: { readonly [name: string]: SystemEntry };
   /** Error messages for modules that failed to load, keyed by absolute path. */
-  readonly unusable?: { readonly [path: string]: string };
+  readonly moduleLoadErrors?: { readonly [path: string]: string };
   /**
    * True if plans are only being read, not run. Custom modules are then not imported, because importing would execute
    * whatever code the plan names.
@@ -71,7 +71,7 @@ export type WorkloadEntry = Pick<
   /** The operations used to read the final state. */
   readonly finalReads: readonly string[];
   /** The operations that require an argument. */
-  readonly withArgument?: readonly string[];
+  readonly operationsWithArgument?: readonly string[];
 };
 
 export type ShapeEntry = Pick<ShapeSpec, 'minNodes' | 'sided' | 'targeted'>;

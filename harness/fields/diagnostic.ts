@@ -40,14 +40,19 @@ export function didYouMean(word: string, candidates: readonly string[]): { hint?
   return found === undefined ? {} : { hint: `did you mean \`${found}\`?` };
 }
 
-/** Returns an "unknown X" error with a suggestion. `what` is the kind of name, such as "shape" or "bug". */
-export function unknownWord(path: Path, what: string, word: string, known: readonly string[]): Diagnostic {
+/** Returns an "unknown X" error with a suggestion. `noun` is the kind of name, such as "shape" or "bug". */
+export function unknownWord(
+  path: Path,
+  noun: string,
+  word: string,
+  knownNames: readonly string[],
+): Diagnostic {
   return {
     path,
     at: 'value',
-    message: `unknown ${what} ${inBackticks(word)}`,
-    expected: known.length === 0 ? `none, because no ${what} is available` : oneOf(known),
-    ...didYouMean(word, known),
+    message: `unknown ${noun} ${inBackticks(word)}`,
+    expected: knownNames.length === 0 ? `none, because no ${noun} is available` : oneOf(knownNames),
+    ...didYouMean(word, knownNames),
   };
 }
 

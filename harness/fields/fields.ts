@@ -33,17 +33,17 @@ export const NODE_ID = /^n(?:0|[1-9]\d{0,3})$/;
 export const ROLE_PATTERN = /^[a-z][a-z-]{0,99}$/;
 
 /** One name, or a list of names. */
-export function oneOrMore(what: string) {
-  return z.union([text(what), z.array(text(what)).min(1, { error: 'at least one name' })], {
-    error: `${what}, or a list of them`,
+export function oneOrMore(expectation: string) {
+  return z.union([text(expectation), z.array(text(expectation)).min(1, { error: 'at least one name' })], {
+    error: `${expectation}, or a list of them`,
   });
 }
 
 /** An object schema that rejects unknown fields. */
 export function fields<Shape extends z.core.$ZodLooseShape>(shape: Shape) {
-  const known = Object.keys(shape).join(', ');
+  const fieldList = Object.keys(shape).join(', ');
   return z.strictObject(shape, {
-    error: ({ code }) => (code === 'unrecognized_keys' ? known : `a mapping of ${known}`),
+    error: ({ code }) => (code === 'unrecognized_keys' ? fieldList : `a mapping of ${fieldList}`),
   });
 }
 

@@ -25,12 +25,12 @@ const link = z.codec(
   z.custom<readonly Link[]>(),
   {
     decode: (input, { issues }): readonly Link[] => {
-      const [from, way, to] = typeof input === 'string' ? splitLink(input) : [];
+      const [from, arrow, to] = typeof input === 'string' ? splitLink(input) : [];
       if (from === undefined || to === undefined || from === to) {
         issues.push({ code: 'custom', input, message: LINK_EXPECTATION });
         return [];
       }
-      return way === '>'
+      return arrow === '>'
         ? [{ from, to }]
         : [
             { from, to },
@@ -56,10 +56,10 @@ export function pairedLinks(links: readonly Link[]): (readonly Link[])[] {
   const has = (from: Endpoint, to: Endpoint): Link | undefined =>
     links.find((other) => other.from === from && other.to === to);
   return uniqueLinks(links).flatMap(({ from, to }, index, all) => {
-    const back = has(to, from);
-    if (back === undefined) return [[{ from, to }]];
+    const hasReverse = has(to, from);
+    if (hasReverse === undefined) return [[{ from, to }]];
     const isFirst = !all.slice(0, index).some((other) => other.from === to && other.to === from);
-    return isFirst ? [[{ from, to }, back]] : [];
+    return isFirst ? [[{ from, to }, hasReverse]] : [];
   });
 }
 

@@ -11,7 +11,9 @@ test.each([
   ['client', 'clients'],
   ['majority', 'majority-minority'],
   ['on', 'one'],
-])('the spelling suggestion for %s is %s', (word, meant) => expect(nearest(word, SHAPES)).toBe(meant));
+])('the spelling suggestion for %s is %s', (word, suggestion) =>
+  expect(nearest(word, SHAPES)).toBe(suggestion),
+);
 
 test.each(['minorities', 'x', '', 'completely-different', 'l'.repeat(1000)])(
   'no spelling suggestion is made for %.20s',

@@ -1,14 +1,14 @@
 /** Finds the closest match for "did you mean" suggestions. */
 
 /** The maximum length of a word for which a suggestion is made. */
-const MAX_LENGTH = 60;
+const MAX_WORD_LENGTH = 60;
 
 /**
  * Returns the candidate with the smallest Damerau-Levenshtein distance, if at most a third of the letters differ.
  * Otherwise returns the only candidate that contains `word`, if there is exactly one.
  */
 export function nearest(word: string, candidates: readonly string[]): string | undefined {
-  if (word.length === 0 || word.length > MAX_LENGTH) return undefined;
+  if (word.length === 0 || word.length > MAX_WORD_LENGTH) return undefined;
   const lower = word.toLowerCase();
   let best: string | undefined;
   let fewest = Infinity;
@@ -32,8 +32,8 @@ function editDistance(a: string, b: string): number {
   for (let i = 1; i <= a.length; i++) {
     const row = [i];
     for (let j = 1; j <= b.length; j++) {
-      const same = a[i - 1] === b[j - 1];
-      let cost = Math.min(last[j]! + 1, row[j - 1]! + 1, last[j - 1]! + (same ? 0 : 1));
+      const isSame = a[i - 1] === b[j - 1];
+      let cost = Math.min(last[j]! + 1, row[j - 1]! + 1, last[j - 1]! + (isSame ? 0 : 1));
       if (i > 1 && j > 1 && a[i - 1] === b[j - 2] && a[i - 2] === b[j - 1]) {
         cost = Math.min(cost, beforeLast[j - 2]! + 1);
       }

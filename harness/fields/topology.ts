@@ -48,11 +48,11 @@ export function topologyOf(
   // A kind or node takes precedence over a process of the same name.
   for (const kind of kinds ?? []) groups.set(kind.name, kind.nodes);
   for (const node of all) groups.set(node, [node]);
-  const served = clientsTo?.flatMap((name) => groups.get(name) ?? []);
+  const clientNodes = clientsTo?.flatMap((name) => groups.get(name) ?? []);
   return {
     nodes: all,
     kinds: Object.fromEntries((kinds ?? []).map((kind) => [kind.name, kind.nodes])),
     groups,
-    clientNodes: served === undefined ? all : all.filter((node) => served.includes(node)),
+    clientNodes: clientNodes === undefined ? all : all.filter((node) => clientNodes.includes(node)),
   };
 }

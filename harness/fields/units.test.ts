@@ -1,7 +1,7 @@
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import {
-  MAX_DURATION,
+  MAX_DURATION_MS,
   formatDuration,
   formatRate,
   formatShare,
@@ -33,7 +33,7 @@ describe('durations', () => {
     ['0', 0],
     [0, 0],
     ['0ms', 0],
-    ['168h', MAX_DURATION],
+    ['168h', MAX_DURATION_MS],
   ])('the duration %j is parsed as %d ms', (text, ms) => expect(parseDuration(text)).toEqual({ value: ms }));
 
   test.each<[unknown, string]>([

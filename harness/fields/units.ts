@@ -11,7 +11,7 @@ export type ParseResult =
   | { readonly problem: string; readonly expected: string; readonly hint?: string };
 
 /** One week in ms, well below the 2³¹ ms at which Node's timers overflow and fire immediately. */
-export const MAX_DURATION = 7 * 24 * 3_600_000;
+export const MAX_DURATION_MS = 7 * 24 * 3_600_000;
 const MIN_RATE = 0.001;
 const MAX_RATE = 1_000_000_000;
 
@@ -59,46 +59,48 @@ export interface ShareLimits {
 
 /** Parses a duration (`1s`, `1.5s`, `150ms`, `1m30s`, `0`) to ms, rounded to nanoseconds. */
 export function parseDuration(input: unknown, limits: DurationLimits = {}): ParseResult {
-  const { min = 0, max = MAX_DURATION, positive = false, negative = false } = limits;
-  const wrong = (expected: string, hint?: string): ParseResult => parseFailure(input, expected, hint);
-  const such = negative ? 'a duration such as 500ms or -2s' : 'a duration such as 1s or 150ms';
+  const { min = 0, max = MAX_DURATION_MS, positive = false, negative = false } = limits;
+  const reject = (expected: string, hint?: string): ParseResult => parseFailure(input, expected, hint);
+  const expectation = negative ? 'a duration such as 500ms or -2s' : 'a duration such as 1s or 150ms';
   if (typeof input === 'number') {
-    if (input !== 0) return wrong(such, unitHint(input, negative));
-  } else if (typeof input !== 'string') return wrong(such);
+    if (input !== 0) return reject(expectation, unitHint(input, negative));
+  } else if (typeof input !== 'string') return reject(expectation);
 
   const [, sign, rest] = /^\s*([+-]?)(\d[^]*?)\s*$/.exec(String(input)) ?? [];
   // Several parts add up, as in Go and Compose.
   const parts = [...(rest ?? '').matchAll(/(\d+(?:\.\d+)?)\s*([a-zµμ]*)\s*/giy)];
-  if (rest === undefined || parts.map(([part]) => part).join('') !== rest) return wrong(such);
-  if (sign === '-' && !negative) return wrong(such, 'a duration cannot be negative');
-  if (sign === '+') return wrong(such, 'remove the +');
-  const bare = /^[\d.]+$/.test(rest) ? Number(sign + rest) : undefined;
-  if (bare !== undefined && bare !== 0) return wrong(such, unitHint(bare, negative));
-  if (bare === undefined && !parts.every(([, , unit]) => isUnit(unit!))) {
-    if (/^[\d.]+e\d/i.test(rest)) return wrong(such);
-    const meant = parts.map(([, digits, unit]) => [
+  if (rest === undefined || parts.map(([part]) => part).join('') !== rest) return reject(expectation);
+  if (sign === '-' && !negative) return reject(expectation, 'a duration cannot be negative');
+  if (sign === '+') return reject(expectation, 'remove the +');
+  const unitlessNumber = /^[\d.]+$/.test(rest) ? Number(sign + rest) : undefined;
+  if (unitlessNumber !== undefined && unitlessNumber !== 0)
+    return reject(expectation, unitHint(unitlessNumber, negative));
+  if (unitlessNumber === undefined && !parts.every(([, , unit]) => isUnit(unit!))) {
+    if (/^[\d.]+e\d/i.test(rest)) return reject(expectation);
+    const correctedParts = parts.map(([, digits, unit]) => [
       digits,
       UNIT_WORDS.find(([words]) => words.test(unit!))?.[1],
     ]);
-    if (meant.every(([, unit]) => unit !== undefined))
-      return wrong(such, `did you mean \`${sign}${meant.flat().join('')}\`?`);
+    if (correctedParts.every(([, unit]) => unit !== undefined))
+      return reject(expectation, `did you mean \`${sign}${correctedParts.flat().join('')}\`?`);
     const hasBarePart = parts.some(([, , unit]) => unit === '');
-    return wrong(
-      such,
+    return reject(
+      expectation,
       hasBarePart
         ? 'each number needs a unit, as in `1m30s`'
         : `units are ${Object.keys(MS_PER_UNIT).join(', ')}`,
     );
   }
   const size = nanoseconds(
-    bare ?? parts.reduce((sum, [, digits, unit]) => sum + Number(digits) * MS_PER_UNIT[unit as Unit], 0),
+    unitlessNumber ??
+      parts.reduce((sum, [, digits, unit]) => sum + Number(digits) * MS_PER_UNIT[unit as Unit], 0),
   );
   const value = sign === '-' && size > 0 ? -size : size;
   if (value > max || value < min) {
     const from = min !== 0 ? `from ${formatDuration(min)} to` : 'of at most';
-    return wrong(`a duration ${from} ${formatDuration(max)}`);
+    return reject(`a duration ${from} ${formatDuration(max)}`);
   }
-  return positive && value <= min ? wrong(`a duration longer than ${formatDuration(min)}`) : { value };
+  return positive && value <= min ? reject(`a duration longer than ${formatDuration(min)}`) : { value };
 }
 
 /** Rounds `ms` to nanoseconds, the precision of a plan. */
@@ -118,29 +120,32 @@ export function formatDuration(ms: number): string {
 
 /** Parses a rate (`500/s`, `10/m`, `max`) to operations per second. `max` becomes Infinity. */
 export function parseRate(input: unknown): ParseResult {
-  const such = 'a rate such as 500/s, or max';
-  const wrong = (expected: string, hint?: string): ParseResult => parseFailure(input, expected, hint);
+  const expectation = 'a rate such as 500/s, or max';
+  const reject = (expected: string, hint?: string): ParseResult => parseFailure(input, expected, hint);
   if (typeof input === 'number') {
-    if (input === Infinity) return wrong(such, 'did you mean `max`?');
-    return wrong(such, input > 0 ? `did you mean \`${input}/s\`?` : undefined);
+    if (input === Infinity) return reject(expectation, 'did you mean `max`?');
+    return reject(expectation, input > 0 ? `did you mean \`${input}/s\`?` : undefined);
   }
-  if (typeof input !== 'string') return wrong(such);
+  if (typeof input !== 'string') return reject(expectation);
   const text = input.trim();
   if (text === 'max') return { value: Infinity };
   if (/^(max|maximum|unlimited|inf|infinity|infinite)$/i.test(text))
-    return wrong(such, 'did you mean `max`?');
-  const [, sign, digits, per] = /^([+-]?)(\d+(?:\.\d+)?)\s*(?:[a-z]*\s*\/\s*([a-z]+))?$/i.exec(text) ?? [];
-  if (digits === undefined) return wrong(such);
-  if (sign === '-') return wrong(such, 'a rate cannot be negative');
+    return reject(expectation, 'did you mean `max`?');
+  const [, sign, digits, unitText] =
+    /^([+-]?)(\d+(?:\.\d+)?)\s*(?:[a-z]*\s*\/\s*([a-z]+))?$/i.exec(text) ?? [];
+  if (digits === undefined) return reject(expectation);
+  if (sign === '-') return reject(expectation, 'a rate cannot be negative');
   const exact = /^\d[\d.]*\s*\/\s*([sm])$/.test(text);
   if (!exact) {
-    const meant = per === undefined ? 's' : UNIT_WORDS.find(([words]) => words.test(per))?.[1];
-    if (meant === 's' || meant === 'm') return wrong(such, `did you mean \`${digits}/${meant}\`?`);
-    return wrong(such, 'rates are per second (/s) or per minute (/m)');
+    const intendedUnit =
+      unitText === undefined ? 's' : UNIT_WORDS.find(([words]) => words.test(unitText))?.[1];
+    if (intendedUnit === 's' || intendedUnit === 'm')
+      return reject(expectation, `did you mean \`${digits}/${intendedUnit}\`?`);
+    return reject(expectation, 'rates are per second (/s) or per minute (/m)');
   }
-  const value = per === 'm' ? Number(digits) / 60 : Number(digits);
+  const value = unitText === 'm' ? Number(digits) / 60 : Number(digits);
   if (value < MIN_RATE || value > MAX_RATE)
-    return wrong(`a rate from ${MIN_RATE}/s to ${MAX_RATE}/s, or max`);
+    return reject(`a rate from ${MIN_RATE}/s to ${MAX_RATE}/s, or max`);
   return { value };
 }
 
@@ -153,20 +158,20 @@ export function formatRate(perSecond: number): string {
 
 /** Parses a fraction (`5%`, `0.05`, `-0.5%`). `5%` becomes 0.05. */
 export function parseShare(input: unknown, { min, max, expected: such }: ShareLimits): ParseResult {
-  const wrong = (expected: string, hint?: string): ParseResult => parseFailure(input, expected, hint);
+  const reject = (expected: string, hint?: string): ParseResult => parseFailure(input, expected, hint);
   let value: number;
   if (typeof input === 'number') value = input;
   else {
     const [, digits, sign] =
       /^\s*([+-]?\d+(?:\.\d+)?)\s*(%?)\s*$/.exec(typeof input === 'string' ? input : '') ?? [];
-    if (digits === undefined) return wrong(such);
-    if (sign !== '%') return wrong(such, `did you mean \`${digits}%\`?`);
+    if (digits === undefined) return reject(such);
+    if (sign !== '%') return reject(such, `did you mean \`${digits}%\`?`);
     value = Number(digits) / 100;
   }
   if (value >= min && value <= max) return { value: value === 0 ? 0 : value };
   const percent =
     typeof input === 'number' && Math.abs(input) > 1 && input / 100 >= min && input / 100 <= max;
-  return wrong(
+  return reject(
     `${such}, from ${formatShare(min)} to ${formatShare(max)}`,
     percent ? `did you mean \`${input}%\`?` : undefined,
   );
@@ -188,10 +193,10 @@ function isUnit(text: string): text is Unit {
 }
 
 /** Suggests a unit for a bare number: ms from 500 up, seconds below. */
-function unitHint(bare: number, negative: boolean): string {
-  if (!Number.isFinite(bare)) return 'a duration must be finite';
-  if (bare < 0 && !negative) return 'a duration cannot be negative';
-  return `did you mean \`${bare}${Math.abs(bare) >= 500 ? 'ms' : 's'}\`?`;
+function unitHint(unitlessNumber: number, negative: boolean): string {
+  if (!Number.isFinite(unitlessNumber)) return 'a duration must be finite';
+  if (unitlessNumber < 0 && !negative) return 'a duration cannot be negative';
+  return `did you mean \`${unitlessNumber}${Math.abs(unitlessNumber) >= 500 ? 'ms' : 's'}\`?`;
 }
 
 export function toSpan(length: number | Span): Span {

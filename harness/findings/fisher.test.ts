@@ -14,7 +14,10 @@ test.each([
   [10, 12, 40, 200],
   [1, 1, 0, 999],
 ])("Fisher's test of %i of %i against %i of %i equals the exact sum", (a, m, b, n) => {
-  let ways = 0n;
-  for (let k = a; k <= Math.min(m, a + b); k++) ways += binomial(m, k) * binomial(n, a + b - k);
-  expect(fisherExactTest(a, m, b, n) / (Number(ways) / Number(binomial(m + n, a + b)))).toBeCloseTo(1, 8);
+  let combinations = 0n;
+  for (let k = a; k <= Math.min(m, a + b); k++) combinations += binomial(m, k) * binomial(n, a + b - k);
+  expect(fisherExactTest(a, m, b, n) / (Number(combinations) / Number(binomial(m + n, a + b)))).toBeCloseTo(
+    1,
+    8,
+  );
 });

@@ -22,7 +22,9 @@ const entrySchema = z.union([
 /** Matches an entry whose signature has no quotes, which YAML would reject or read as a mapping. */
 const UNQUOTED_ENTRY = /^(\s*(?:-\s+)?signature:\s+|\s*-\s+)(?!signature:|note:)([\w-]+): (.*?)\s*$/gm;
 
-export function readKnown(file: string): { readonly known: KnownSignatures } | { readonly problem: string } {
+export function readKnownSignatures(
+  file: string,
+): { readonly knownSignatures: KnownSignatures } | { readonly problem: string } {
   let doc: Document;
   try {
     doc = readDocument(file);
@@ -37,14 +39,16 @@ export function readKnown(file: string): { readonly known: KnownSignatures } | {
   const entries: unknown = doc.toJS() ?? [];
   if (!Array.isArray(entries)) return { problem: `${file}: ${expected}` };
   const read = entries.map((entry) => entrySchema.safeParse(entry).data);
-  const wrong = read.indexOf(undefined);
-  if (wrong >= 0)
-    return { problem: `${file}: entry ${wrong + 1} has no signature of the form CHECK: KIND; ${expected}` };
-  return { known: new Set(read as string[]) };
+  const invalidIndex = read.indexOf(undefined);
+  if (invalidIndex >= 0)
+    return {
+      problem: `${file}: entry ${invalidIndex + 1} has no signature of the form CHECK: KIND; ${expected}`,
+    };
+  return { knownSignatures: new Set(read as string[]) };
 }
 
 /** Appends findings to the file, and keeps its comments. Returns how many were added. */
-export function addKnown(file: string, findings: readonly Finding[]): number {
+export function addKnownFindings(file: string, findings: readonly Finding[]): number {
   const doc: Document = existsSync(file) ? readDocument(file) : parseDocument('');
   if (findings.length === 0 && existsSync(file)) return 0;
   if (!isSeq(doc.contents)) doc.contents = doc.createNode([]);

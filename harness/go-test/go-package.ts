@@ -77,7 +77,7 @@ function testFolder(path: string): string {
 const hasTests = (folder: string): boolean => readdirSync(folder).some((name) => name.endsWith('_test.go'));
 
 function suggestPackages(folder: string): string {
-  const below = (parent: string, depth: number): string[] =>
+  const findBelow = (parent: string, depth: number): string[] =>
     readdirSync(parent, { withFileTypes: true })
       .filter(
         (entry) => entry.isDirectory() && !/^(\.|node_modules$|vendor$|labrpc$|labgob$)/.test(entry.name),
@@ -85,10 +85,10 @@ function suggestPackages(folder: string): string {
       .map((entry) => join(parent, entry.name))
       .flatMap((child) => [
         ...(hasTests(child) ? [child] : []),
-        ...(depth > 1 ? below(child, depth - 1) : []),
+        ...(depth > 1 ? findBelow(child, depth - 1) : []),
       ]);
   try {
-    const found = below(folder, 3).slice(0, 12);
+    const found = findBelow(folder, 3).slice(0, 12);
     return found.length === 0 ? '' : `; packages with tests: ${found.join(', ')}`;
   } catch {
     return ''; // if the directory is unreadable, omit the suggestion
@@ -123,13 +123,13 @@ async function privateModFlags(
     if (existsSync(join(root, name))) copyFileSync(join(root, name), join(scratch, name));
   const file = join(scratch, 'go.mod');
   const flags = ['-mod=mod', `-modfile=${file}`];
-  const whole = readFileSync(file, 'utf8');
-  if (withoutRequirements(whole) === whole) return flags;
+  const contents = readFileSync(file, 'utf8');
+  if (withoutRequirements(contents) === contents) return flags;
   // Keep the requirements only if the tests need another module.
-  writeFileSync(file, withoutRequirements(whole));
+  writeFileSync(file, withoutRequirements(contents));
   const offline = { ...context, env: { ...context.env, GOPROXY: 'off' } };
   await runGo(['list', '-mod=readonly', `-modfile=${file}`, '-deps', '-test', '.'], offline).catch(() =>
-    writeFileSync(file, whole),
+    writeFileSync(file, contents),
   );
   return flags;
 }

@@ -1,5 +1,5 @@
 /** Collects a test's output. Beyond a limit it drops the oldest part, because the failure is at the end. */
-const LIMIT_BYTES = 64 * 2 ** 20;
+const MAX_OUTPUT_BYTES = 64 * 2 ** 20;
 
 export class OutputBuffer {
   #bytes = Buffer.allocUnsafe(2 ** 12);
@@ -9,10 +9,10 @@ export class OutputBuffer {
   append(chunk: Uint8Array): void {
     const needed = this.#length + chunk.length;
     if (needed > this.#bytes.length) {
-      const kept = this.#bytes.subarray(needed > LIMIT_BYTES ? this.#length >> 1 : 0, this.#length);
-      this.#droppedCount += this.#length - kept.length;
-      this.#length = kept.length;
-      this.#bytes = Buffer.concat([kept], 2 * (kept.length + chunk.length));
+      const keptBytes = this.#bytes.subarray(needed > MAX_OUTPUT_BYTES ? this.#length >> 1 : 0, this.#length);
+      this.#droppedCount += this.#length - keptBytes.length;
+      this.#length = keptBytes.length;
+      this.#bytes = Buffer.concat([keptBytes], 2 * (keptBytes.length + chunk.length));
     }
     this.#bytes.set(chunk, this.#length);
     this.#length += chunk.length;

@@ -10,7 +10,7 @@ export interface TestFiles {
   readonly excludedFiles: readonly string[];
 }
 
-const DECLARES_TEST = /^func (?:Test(?!Main\b)|Example|Fuzz)\w*\(/m;
+const TEST_DECLARATION_PATTERN = /^func (?:Test(?!Main\b)|Example|Fuzz)\w*\(/m;
 
 /** `env` selects the target. By default, it is the machine. */
 export async function testFilesOf(
@@ -25,6 +25,6 @@ export async function testFilesOf(
   const built = listed.split(/\r?\n/).filter((name) => name !== '');
   const leftOut = readdirSync(folder)
     .filter((name) => /^[^._].*_test\.go$/.test(name) && !built.includes(name))
-    .filter((name) => DECLARES_TEST.test(readFileSync(join(folder, name), 'utf8')));
+    .filter((name) => TEST_DECLARATION_PATTERN.test(readFileSync(join(folder, name), 'utf8')));
   return { isAnyBuilt: built.length > 0, excludedFiles: leftOut.sort() };
 }

@@ -4,8 +4,8 @@ import { testResult } from './test-result.ts';
 const RUN_LINE = '=== RUN   TestA\n';
 const subtestOutput = (name: string, log: string): string =>
   `=== RUN   TestA/${name}\n    a_test.go:7: ${log}\n`;
-const resultLines = (own: string, ...subtests: string[]): string =>
-  `--- ${own}: TestA (0.00s)\n${subtests.map((result, at) => `    --- ${result}: TestA/${'xy'[at]} (0.00s)\n`).join('')}`;
+const resultLines = (parentResult: string, ...subtests: string[]): string =>
+  `--- ${parentResult}: TestA (0.00s)\n${subtests.map((result, at) => `    --- ${result}: TestA/${'xy'[at]} (0.00s)\n`).join('')}`;
 
 test.each([
   ['passes after output without a newline', `${RUN_LINE}text${resultLines('PASS')}`, 'passed', []],

@@ -16,7 +16,7 @@ export interface ProcessOutcome {
 /** A test that prints without a final newline leaves its text before the result. */
 const RESULT_LINE = /--- (PASS|FAIL|SKIP): (\S+) \([\d.]+s\)$/gm;
 const SECTION_LINE = /^=== (?:RUN|CONT|NAME) +(\S+)$/m;
-const NOTHING_MATCHED = /^testing: warning: no tests to run$/m;
+const NO_TESTS_PATTERN = /^testing: warning: no tests to run$/m;
 
 /** `status` is `exited` for exit code 0. */
 export function testResult(
@@ -35,10 +35,10 @@ export function testResult(
   const having = (result: string): string[] => leaves.filter((name) => results.get(name) === result);
   const skips = having('SKIP').map((name) => ({ test: name, reason: skipReason(logOf(name, output)) }));
   const asserted = assertions.map((finding) => ({ ...finding, test }));
-  const own = results.get(test);
-  const hasStarted = own !== undefined || output.includes('=== RUN');
+  const ownResult = results.get(test);
+  const hasStarted = ownResult !== undefined || output.includes('=== RUN');
 
-  if (status !== 'exited' || own === 'FAIL' || (own === undefined && hasStarted)) {
+  if (status !== 'exited' || ownResult === 'FAIL' || (ownResult === undefined && hasStarted)) {
     const failed = status === 'hung' ? 'hung' : 'failed';
     const subtests = having('FAIL').filter((name) => name !== test);
     const isFatal = failed === 'hung' || subtests.length === 0 || hasCrashed(output);
@@ -48,15 +48,15 @@ export function testResult(
       )
       // A subtest that panics is reported by the finding of the whole test.
       .filter(({ place }) => !isFatal || place !== undefined);
-    const whole = isFatal ? [findingOf(test, failureOf({ status: failed, output }))] : [];
-    return { status: failed, findings: [...whole, ...ofSubtests, ...asserted], skips };
+    const fatalFindings = isFatal ? [findingOf(test, failureOf({ status: failed, output }))] : [];
+    return { status: failed, findings: [...fatalFindings, ...ofSubtests, ...asserted], skips };
   }
   if (asserted.length > 0) return { status: 'failed', findings: asserted, skips };
-  if (!hasStarted || NOTHING_MATCHED.test(output)) {
+  if (!hasStarted || NO_TESTS_PATTERN.test(output)) {
     const reason = hasStarted ? 'no subtest matches --run' : 'TestMain did not run it';
     return { status: 'skipped', findings: [], skips: [{ test, reason }] };
   }
-  if (own === 'SKIP')
+  if (ownResult === 'SKIP')
     return { status: 'skipped', findings: [], skips: [{ test, reason: skipReason(logOf(test, output)) }] };
   return { status: skips.length === leaves.length ? 'skipped' : 'passed', findings: [], skips };
 }

@@ -107,7 +107,7 @@ export interface SandboxProcess {
   readonly channel: Channel;
   readonly output: readonly Readable[];
   /** Resolves when all of the run's programs have ended. */
-  readonly ended: Promise<SandboxEnd>;
+  readonly whenEnded: Promise<SandboxEnd>;
   kill(): void;
 }
 
@@ -142,7 +142,7 @@ export interface AttachOptions extends Omit<HostOptions, 'system' | 'bugs'> {
   readonly topology: Topology;
   readonly settings: AttachSettings;
   /** Returns the port that replaces a client's usual port on a node. */
-  readonly portOf?: (node: NodeId, usual: number) => number;
+  readonly portOf?: (node: NodeId, defaultPort: number) => number;
 }
 
 export interface BackendOptions {

@@ -7,18 +7,18 @@ import { SetupError } from './prepare.ts';
 /** Returns each executable's path by name. Throws `SetupError` with installation advice if any is missing. */
 export function locateExecutables(needs: readonly Executable[], path: string): ReadonlyMap<string, string> {
   const inPath = path.split(':').filter((folder) => folder !== '');
-  const { found, missing } = searchFolders(needs, (need) => [
+  const { foundPaths, missingExecutables } = searchFolders(needs, (need) => [
     ...(need.first ?? []),
     ...inPath,
     ...(need.paths ?? []),
   ]);
-  if (missing.length === 0) return found;
-  const names = missing.map(({ name }) => name).join(', ');
-  const packages = [...new Set(missing.flatMap((need) => need.package ?? []))].join(' ');
-  const subject = `${names} ${missing.length === 1 ? 'is' : 'are'}`;
+  if (missingExecutables.length === 0) return foundPaths;
+  const names = missingExecutables.map(({ name }) => name).join(', ');
+  const packages = [...new Set(missingExecutables.flatMap((need) => need.package ?? []))].join(' ');
+  const subject = `${names} ${missingExecutables.length === 1 ? 'is' : 'are'}`;
   throw new SetupError(
     packages === ''
-      ? `${subject} not in PATH; add its folder to PATH, or give its path, such as ./${missing[0]!.name} for a file next to the plan`
+      ? `${subject} not in PATH; add its folder to PATH, or give its path, such as ./${missingExecutables[0]!.name} for a file next to the plan`
       : `${subject} not installed; on Debian or Ubuntu: apt-get install ${packages}`,
   );
 }
@@ -28,9 +28,11 @@ export function locateInFolders(
   needs: readonly Executable[],
   folders: readonly string[],
 ): ReadonlyMap<string, string> {
-  const { found, missing } = searchFolders(needs, () => folders);
-  if (missing.length === 0) return found;
-  const names = missing.map(({ name, aliases = [] }) => [name, ...aliases].join(' or ')).join(', ');
+  const { foundPaths, missingExecutables } = searchFolders(needs, () => folders);
+  if (missingExecutables.length === 0) return foundPaths;
+  const names = missingExecutables
+    .map(({ name, aliases = [] }) => [name, ...aliases].join(' or '))
+    .join(', ');
   throw new SetupError(
     `${folders.at(-1)} has no executable ${names}; expected the folder that holds a release's executables, or its installation prefix`,
   );
@@ -39,15 +41,15 @@ export function locateInFolders(
 function searchFolders(
   needs: readonly Executable[],
   foldersOf: (need: Executable) => readonly string[],
-): { readonly found: ReadonlyMap<string, string>; readonly missing: readonly Executable[] } {
-  const found = new Map<string, string>();
+): { readonly foundPaths: ReadonlyMap<string, string>; readonly missingExecutables: readonly Executable[] } {
+  const foundPaths = new Map<string, string>();
   for (const need of needs) {
     const names = [need.name, ...(need.aliases ?? [])];
     const paths = foldersOf(need).flatMap((folder) => names.map((name) => join(folder, name)));
     const path = paths.find(isExecutable);
-    if (path !== undefined) found.set(need.name, path);
+    if (path !== undefined) foundPaths.set(need.name, path);
   }
-  return { found, missing: needs.filter(({ name }) => !found.has(name)) };
+  return { foundPaths, missingExecutables: needs.filter(({ name }) => !foundPaths.has(name)) };
 }
 
 /** Returns the path of an optional program. */

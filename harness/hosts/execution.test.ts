@@ -13,6 +13,6 @@ test.each<[ExecutionFields, string, string]>([
   ],
 ])('the execution mode of a plan with %j has exactly the properties "%s"', (plan, properties, cost) => {
   const execution = executionOf(plan);
-  const held = Object.entries(execution).flatMap(([name, value]) => (value === true ? [name] : []));
-  expect([held.join(' '), execution.cost]).toEqual([properties, cost]);
+  const trueFlags = Object.entries(execution).flatMap(([name, value]) => (value === true ? [name] : []));
+  expect([trueFlags.join(' '), execution.cost]).toEqual([properties, cost]);
 });

@@ -53,13 +53,13 @@ export interface HostOptions {
   /** Fires when the run is interrupted; the host then stops waiting for nodes to become ready. */
   readonly signal?: AbortSignal;
   /** Runs `work`, a phase of the start of a program, and may inject faults meanwhile. */
-  readonly during?:
+  readonly runStartupPhase?:
     | ((phase: StartupPhase, host: NemesisHost, work: () => Promise<void>) => Promise<void>)
     | undefined;
   /** Returns the time in ms since the start of the run. */
   readonly now?: () => number;
   /** Called for a node's first protocol error of each kind. */
-  readonly onMisfit?: (node: NodeId, what: string) => void;
+  readonly onProtocolError?: (node: NodeId, description: string) => void;
 }
 
 export interface HostEvent {
@@ -96,7 +96,7 @@ export interface Host extends NemesisHost {
   /** Returns the most recent messages of nodes and clients, on hosts that can only report them at the end. */
   messages?(): Promise<Iterable<ObservedMessage>>;
   /** Stops background loss, duplication, reordering and slowness, on hosts whose network has them. */
-  calm?(): void;
+  stopBackgroundFaults?(): void;
   /** Returns how many steps the nodes have run, on a host that runs them in lockstep. */
   steps?(): number | undefined;
   /** Returns whether a node is down because it exited before a restart was complete. */

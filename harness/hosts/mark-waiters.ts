@@ -12,15 +12,15 @@ export interface MarkWait {
 
 /** Receives the node that reached the mark, or undefined if the wait was aborted. */
 type MarkCallback = (node: NodeId | undefined) => void;
-type OnChange = (change: 'watch' | 'unwatch', watch: MarkWait) => void;
+type WatchChangeListener = (change: 'watch' | 'unwatch', watch: MarkWait) => void;
 
 export class MarkWaiters {
   readonly #waiters = new Map<number, { readonly watch: MarkWait; readonly callback: MarkCallback }>();
-  readonly #onChange: OnChange | undefined;
+  readonly #onChange: WatchChangeListener | undefined;
   #lastId = 0;
 
   /** `onChange` is for hosts whose nodes report only the marks that are being watched. */
-  constructor(onChange?: OnChange) {
+  constructor(onChange?: WatchChangeListener) {
     this.#onChange = onChange;
   }
 
@@ -48,14 +48,14 @@ export class MarkWaiters {
     this.#onChange?.('watch', watch);
   }
 
-  next(mark: string, signal: AbortSignal): Promise<NodeId | undefined> {
+  waitForMark(mark: string, signal: AbortSignal): Promise<NodeId | undefined> {
     return new Promise((resolve) => this.wait(mark, signal, resolve));
   }
 
   /**
    * Calls the callbacks that wait for `mark`. A wait that a callback adds is settled only when `mark` is reached again.
    */
-  reached(mark: string, node: NodeId): void {
+  notifyReached(mark: string, node: NodeId): void {
     const last = this.#lastId;
     for (const { watch } of this.#waiters.values()) {
       if (watch.id > last) break;

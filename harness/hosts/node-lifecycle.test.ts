@@ -3,18 +3,18 @@ import { NodeLifecycle, type Incarnation } from './node-lifecycle.ts';
 
 /** A node whose process exits when `exit` is called, and whose exit is reported only when `report` is called. */
 function startNode() {
-  const life = new NodeLifecycle<Incarnation>('n1', { onEnd: () => undefined });
+  const lifecycle = new NodeLifecycle<Incarnation>('n1', { onEnd: () => undefined });
   let hasExited = false;
   let report!: () => void;
   const exit = (): void => void (hasExited = true);
-  life.start((_, ended) => ({
+  lifecycle.start((_, ended) => ({
     gone: new Promise<void>((resolve) => (report = () => resolve(ended(undefined)))),
     observe: () => (hasExited ? 'ended' : 'running'),
     pause: async () => undefined,
     resume: async () => undefined,
     kill: exit,
   }));
-  return { life, exit, report };
+  return { life: lifecycle, exit, report };
 }
 
 test('a node whose process ended without a fault counts as exited, even before the exit is reported', () => {

@@ -122,10 +122,10 @@ export class NodeLifecycle<P extends Incarnation> {
     return this.#process;
   }
 
-  /** Pauses the node. `meanwhile` is called after the signal was sent, without waiting for the process to stop. */
-  pause(meanwhile?: () => Promise<void> | undefined): Promise<void> {
+  /** Pauses the node. `whilePaused` is called after the signal was sent, without waiting for the process to stop. */
+  pause(whilePaused?: () => Promise<void> | undefined): Promise<void> {
     return this.enqueueChange(async () => {
-      await Promise.all([this.requireProcess('pause').pause(), meanwhile?.()]);
+      await Promise.all([this.requireProcess('pause').pause(), whilePaused?.()]);
       if (this.#process !== undefined) this.#state = 'paused';
     });
   }

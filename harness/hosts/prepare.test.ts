@@ -33,8 +33,8 @@ describe('an invalid module is reported with its path and the reason', () => {
     ['none.mjs', undefined, /can't load the module .*none\.mjs/],
     ['broken.mjs', 'export function map( {', /can't load the module .*broken\.mjs: /],
     ['no-reduce.mjs', 'export function map() {}', /no-reduce\.mjs exports no function `reduce/],
-  ])('the invalid module %s is reported with its path and the reason', async (name, source, why) => {
-    await expect(prepareModule(name, source)).rejects.toThrow(why);
+  ])('the invalid module %s is reported with its path and the reason', async (name, source, reason) => {
+    await expect(prepareModule(name, source)).rejects.toThrow(reason);
     await expect(prepareModule(name, source)).rejects.toMatchObject({ name: 'SetupError' });
   });
 });

@@ -28,13 +28,13 @@ async function importModule(path: string): Promise<unknown> {
     return (await import(pathToFileURL(resolve(path)).href)) as unknown;
   } catch (error) {
     const code = error instanceof Error && 'code' in error ? error.code : undefined;
-    const why = error instanceof Error ? error.message.split('\n')[0]! : String(error);
+    const reason = error instanceof Error ? error.message.split('\n')[0]! : String(error);
     if (code === 'ERR_UNKNOWN_FILE_EXTENSION') {
       throw new SetupError(
         `${path}: Node ${process.versions.node} cannot load this file; TypeScript needs Node 22.18, or has to be compiled to .js first`,
       );
     }
-    throw new SetupError(`can't load the module ${path}: ${why}`);
+    throw new SetupError(`can't load the module ${path}: ${reason}`);
   }
 }
 

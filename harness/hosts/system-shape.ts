@@ -117,9 +117,11 @@ export function systemProblemText(value: unknown): string | undefined {
   const isProgram = typeof value === 'object' && value !== null && 'program' in value;
   const read = (isProgram ? programSystemShape : nodesShape).safeParse(value);
   if (read.success) return undefined;
-  const wrong = read.error.issues.map(({ path, message }) => `${['system', ...path].join('.')}: ${message}`);
-  const more = wrong.length > MAX_PROBLEMS ? `, and ${wrong.length - MAX_PROBLEMS} more` : '';
-  return `${wrong.slice(0, MAX_PROBLEMS).join('; ')}${more}`;
+  const problems = read.error.issues.map(
+    ({ path, message }) => `${['system', ...path].join('.')}: ${message}`,
+  );
+  const moreSuffix = problems.length > MAX_PROBLEMS ? `, and ${problems.length - MAX_PROBLEMS} more` : '';
+  return `${problems.slice(0, MAX_PROBLEMS).join('; ')}${moreSuffix}`;
 }
 
 const MAX_PROBLEMS = 5;

@@ -42,8 +42,8 @@ export function absoluteSystem(name: string, folder: string): string {
  */
 export function systemPathFor(name: string, folder: string): string {
   if (!isSystemPath(name)) return name;
-  const [here, from] = [realFolder('.') + sep, realFolder(folder)];
-  if (!`${name}${sep}`.startsWith(here) || !`${from}${sep}`.startsWith(here)) return name;
+  const [cwdPrefix, from] = [realFolder('.') + sep, realFolder(folder)];
+  if (!`${name}${sep}`.startsWith(cwdPrefix) || !`${from}${sep}`.startsWith(cwdPrefix)) return name;
   const path = relative(from, name).replaceAll(sep, '/');
   return path.startsWith('../') ? path : `./${path}`;
 }
@@ -72,8 +72,8 @@ const builtInCache = new Map<string, AnySystem>();
 export async function loadSystem(name: string): Promise<AnySystem> {
   if (isSystemPath(name))
     return (await importUserExport(absoluteSystem(name, process.cwd()), 'system')) as AnySystem;
-  const known = builtInCache.get(name);
-  if (known !== undefined) return known;
+  const cached = builtInCache.get(name);
+  if (cached !== undefined) return cached;
   const entry = Object.hasOwn(systems, name) ? systems[name] : undefined;
   if (entry === undefined) throw new SetupError(`there is no system named ${JSON.stringify(name)}`);
   const { system } = await entry();
@@ -106,12 +106,12 @@ export async function importUserModule(
 /** Returns the export `name` of a user's module. Rejects with `SetupError`. */
 export async function importUserExport(path: string, name: 'system' | 'workload'): Promise<unknown> {
   const module = await importUserModule(path, name);
-  const shown = systemDisplayPath(fileOf(path, name));
+  const displayPath = systemDisplayPath(fileOf(path, name));
   if (module[name] === undefined) {
     const found = Object.keys(module);
     const example = name === 'system' ? '. "faultline init" creates an example' : '';
     throw new SetupError(
-      `${shown} does not export \`${name}\`; it exports ${found.length > 0 ? found.join(', ') : 'nothing'}${example}`,
+      `${displayPath} does not export \`${name}\`; it exports ${found.length > 0 ? found.join(', ') : 'nothing'}${example}`,
     );
   }
   return module[name];
@@ -119,9 +119,9 @@ export async function importUserExport(path: string, name: 'system' | 'workload'
 
 /** Resolves a module path: a folder's index file, or a file with or without its extension. */
 function fileOf(path: string, name: string): string {
-  const tried = [path, ...MODULE_EXTENSIONS.map((ending) => path + ending)];
+  const candidatePaths = [path, ...MODULE_EXTENSIONS.map((ending) => path + ending)];
   const isFolder = statSync(path, { throwIfNoEntry: false })?.isDirectory() ?? false;
-  const candidates = isFolder ? INDEX_FILES.map((name) => join(path, name)) : tried;
+  const candidates = isFolder ? INDEX_FILES.map((name) => join(path, name)) : candidatePaths;
   const found = candidates.find((file) => existsSync(file) && statSync(file).isFile());
   if (found !== undefined) return found;
   throw new SetupError(
@@ -148,9 +148,9 @@ function errorLocationOf(error: Error, file: string): string | undefined {
       ? // An import's syntax error has no location, but `node --check` prints one.
         /^(.+):(\d+)$/m.exec(spawnSync(process.execPath, ['--check', file], { encoding: 'utf8' }).stderr)
       : /(file:\/\/[^\s)]+?):(\d+)/.exec(error.stack ?? '');
-  const [, where, line] = at ?? [];
-  if (where === undefined) return undefined;
-  const path = where.startsWith('file:') ? fileURLToPath(where) : where;
+  const [, location, line] = at ?? [];
+  if (location === undefined) return undefined;
+  const path = location.startsWith('file:') ? fileURLToPath(location) : location;
   // A location outside the module's folder is in the harness's own code.
   return path.startsWith(dirname(file)) ? `${systemDisplayPath(path)}:${line}` : undefined;
 }

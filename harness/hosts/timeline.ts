@@ -8,12 +8,12 @@ export interface Timeline extends Clock {
   /** True in a simulation, where the speed of the machine and the harness has no effect on timing. */
   readonly isVirtual: boolean;
   /** Calls `fire` once after at least `ms` milliseconds. Returns a function that cancels the call. */
-  after(ms: number, fire: () => void): () => void;
+  setTimer(ms: number, fire: () => void): () => void;
   /** Calls `fire` after everything else that is due has run. Returns a function that cancels the call. */
-  soon(fire: () => void): () => void;
+  setImmediate(fire: () => void): () => void;
   /**
    * Call this when settling a promise that other code awaits. A simulation then runs the awaiting code before advancing
    * time.
    */
-  settled(): void;
+  markSettled(): void;
 }

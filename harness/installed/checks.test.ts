@@ -175,17 +175,20 @@ describe('in the installed package', { tags: ['deep'] }, () => {
       return JSON.parse(readFileSync(file, 'utf8')) as RunVerdict;
     }
 
-    test.each(CASES)('%s passes a correct system and rejects a buggy one', (name, check) => {
-      const correct = verdictOf(`${name}-valid`);
-      expect(
-        correct.checks.filter(({ verdict }) => verdict !== 'valid').map(({ summary }) => summary),
-      ).toEqual([]);
-      const buggy = verdictOf(`${name}-invalid`);
-      expect(buggy.checks.map(({ checker, verdict }) => `${checker}: ${verdict}`)).toContain(
-        `${check}: invalid`,
-      );
-      expect(buggy.explanation?.sentences.length).toBeGreaterThan(0);
-    });
+    test.each(CASES)(
+      'in the installed package, the check %s passes a correct system and rejects a buggy one',
+      (name, check) => {
+        const correct = verdictOf(`${name}-valid`);
+        expect(
+          correct.checks.filter(({ verdict }) => verdict !== 'valid').map(({ summary }) => summary),
+        ).toEqual([]);
+        const buggy = verdictOf(`${name}-invalid`);
+        expect(buggy.checks.map(({ checker, verdict }) => `${checker}: ${verdict}`)).toContain(
+          `${check}: invalid`,
+        );
+        expect(buggy.explanation?.sentences.length).toBeGreaterThan(0);
+      },
+    );
   });
 
   test('each test matcher of the installed package accepts a correct history and rejects a wrong one', async () => {

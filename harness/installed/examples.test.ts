@@ -42,7 +42,9 @@ test('every JavaScript example of a model or a client in the documentation has a
   const pages = readdirSync(join(repositoryRoot, 'docs'), { recursive: true, encoding: 'utf8' }).filter(
     (file) => file.endsWith('.md'),
   );
-  const known = new Set(Object.keys(EXAMPLES).map((name) => exampleCodeOf(name as keyof typeof EXAMPLES)));
+  const testedExamples = new Set(
+    Object.keys(EXAMPLES).map((name) => exampleCodeOf(name as keyof typeof EXAMPLES)),
+  );
   // `.ci/tutorial.mjs` runs the blocks whose fence names a file.
   const missing = ['README.md', CHECKER_README, EXAMPLES.model[0], ...pages.map((page) => `docs/${page}`)]
     .flatMap(readCodeBlocks)
@@ -50,7 +52,7 @@ test('every JavaScript example of a model or a client in the documentation has a
       ({ fence, code }) =>
         /^[jt]s$/.test(fence) && /\bstep\(|createClient|function (get|put)\(|'faultline/.test(code),
     )
-    .filter(({ code }) => !known.has(code));
+    .filter(({ code }) => !testedExamples.has(code));
   expect(missing).toEqual([]);
 });
 

@@ -95,8 +95,14 @@ describe('the installed package', { tags: ['deep'] }, () => {
     expect(statSync(await check()).size).toBeGreaterThan(0.9 * size);
   });
 
-  async function typeErrors(include: string, more = {}): Promise<string> {
-    const compilerOptions = { strict: true, module: 'nodenext', target: 'es2023', noEmit: true, ...more };
+  async function typeErrors(include: string, overrides = {}): Promise<string> {
+    const compilerOptions = {
+      strict: true,
+      module: 'nodenext',
+      target: 'es2023',
+      noEmit: true,
+      ...overrides,
+    };
     writeFileSync(join(project, 'tsconfig.json'), JSON.stringify({ compilerOptions, include: [include] }));
     return (await run([join(repositoryRoot, 'node_modules/@typescript/native/bin/tsc'), '-p', '.'])).all;
   }

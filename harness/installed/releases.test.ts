@@ -50,9 +50,9 @@ describe.each(readdirSync(ARCHIVES))('release %s', { tags: ['deep'] }, (archive)
   test('every command still has the options that it had in an earlier release', async () => {
     expect(Object.keys(release.options)).toContain('run');
     for (const [command, options] of Object.entries(release.options)) {
-      const offered = (await outputOf(`${command} --help`)).match(/--[\w-]+/g);
+      const helpOptions = (await outputOf(`${command} --help`)).match(/--[\w-]+/g);
       expect(
-        options.filter((option) => !offered?.includes(option)),
+        options.filter((option) => !helpOptions?.includes(option)),
         command,
       ).toEqual([]);
     }

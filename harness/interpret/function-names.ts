@@ -46,55 +46,60 @@ export function asksForArgument(f: string): boolean {
   return matchingFunction(f, [...FUNCTIONS_WITH_ARGUMENT]) !== undefined;
 }
 
-/** Returns the name in `known` that matches `f` or a synonym of `f`, or undefined. */
-export function matchingFunction(f: string, known: readonly string[]): string | undefined {
-  if (known.includes(f)) return f;
-  const plain = normalizeName(f);
-  const same = SYNONYMS.find((words) => words.includes(plain)) ?? [plain];
-  return known.find((name) => normalizeName(name) === plain) ?? known.find((name) => same.includes(name));
+/** Returns the name in `knownFunctions` that matches `f` or a synonym of `f`, or undefined. */
+export function matchingFunction(f: string, knownFunctions: readonly string[]): string | undefined {
+  if (knownFunctions.includes(f)) return f;
+  const normalizedName = normalizeName(f);
+  const synonyms = SYNONYMS.find((words) => words.includes(normalizedName)) ?? [normalizedName];
+  return (
+    knownFunctions.find((name) => normalizeName(name) === normalizedName) ??
+    knownFunctions.find((name) => synonyms.includes(name))
+  );
 }
 
 /**
- * Maps each function of a history to a name in `known`, using `--map`, the function's name or its usage. Throws
+ * Maps each function of a history to a name in `knownFunctions`, using `--map`, the function's name or its usage. Throws
  * `AmbiguousHistoryError` if `--map` names an unknown function.
  */
 export function resolveFunctionNames(
   functions: ReadonlyMap<string, { readonly argumentShapes: ReadonlySet<Shape> }>,
-  known: readonly string[],
-  said: FunctionNames,
-  about: string,
+  knownFunctions: readonly string[],
+  functionNames: FunctionNames,
+  subject: string,
   imported: readonly string[] = [],
 ): FunctionNames {
-  for (const ours of said.values()) {
-    if (!known.includes(ours) && !imported.includes(ours))
+  for (const canonicalName of functionNames.values()) {
+    if (!knownFunctions.includes(canonicalName) && !imported.includes(canonicalName))
       throw new AmbiguousHistoryError(
-        `--map ${ours}=…: ${about} has no function ${ours}; it has ${known.join(', ')}`,
+        `--map ${canonicalName}=…: ${subject} has no function ${canonicalName}; it has ${knownFunctions.join(', ')}`,
       );
   }
-  for (const [theirs, ours] of said) {
-    if (!functions.has(theirs))
+  for (const [userName, canonicalName] of functionNames) {
+    if (!functions.has(userName))
       throw new AmbiguousHistoryError(
-        `--map ${ours}=${theirs}: this history has no function ${theirs}; it has ${[...functions.keys()].join(', ')}`,
+        `--map ${canonicalName}=${userName}: this history has no function ${userName}; it has ${[...functions.keys()].join(', ')}`,
       );
   }
   const names = new Map<string, string>();
   for (const f of functions.keys()) {
     // Jepsen's long-fork workload calls its transactions `read` and `write`.
-    const isTransaction = about === 'transactions' && functions.get(f)!.argumentShapes.has('steps');
+    const isTransaction = subject === 'transactions' && functions.get(f)!.argumentShapes.has('steps');
     const name =
-      said.get(f) ?? matchingFunction(f, [...known, ...imported]) ?? (isTransaction ? 'txn' : undefined);
+      functionNames.get(f) ??
+      matchingFunction(f, [...knownFunctions, ...imported]) ??
+      (isTransaction ? 'txn' : undefined);
     if (name !== undefined) names.set(f, name);
   }
   // If exactly one function is unmatched on each side and their arguments agree, match the two.
-  const theirs = [...functions].filter(([f]) => !names.has(f));
-  const taken = new Set(names.values());
-  const [one, ...others] = theirs;
+  const unmappedFunctions = [...functions].filter(([f]) => !names.has(f));
+  const usedNames = new Set(names.values());
+  const [one, ...others] = unmappedFunctions;
   if (one === undefined || others.length > 0) return names;
   const [f, { argumentShapes }] = one;
   const hasArgument = [...argumentShapes].some((shape) => shape !== 'nothing');
   // Do not guess for a numeric code or a name with a known, different meaning.
   if (KNOWN_FUNCTIONS.has(normalizeName(f)) || /^\d+$/.test(f)) return names;
-  const free = known.filter((name) => !taken.has(name) && needsArgument(name) === hasArgument);
+  const free = knownFunctions.filter((name) => !usedNames.has(name) && needsArgument(name) === hasArgument);
   if (free.length === 1) names.set(f, free[0]!);
   return names;
 }

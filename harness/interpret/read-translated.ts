@@ -6,17 +6,17 @@ import { AmbiguousHistoryError } from './ambiguous-history-error.ts';
 
 export interface TranslatedReadOptions extends Omit<ReadOptions, 'problemOf'> {
   /** How to translate the ops. Undefined if they need no translation. */
-  readonly wording?: TranslationSettings | undefined;
+  readonly translation?: TranslationSettings | undefined;
 }
 
 /** Like `readOps`. Also throws `AmbiguousHistoryError` if an invocation lacks an argument and never completes. */
 export async function readTranslatedOps(
   file: string,
   push: (op: Op) => void,
-  { wording, ...reading }: TranslatedReadOptions = {},
+  { translation, ...reading }: TranslatedReadOptions = {},
 ): Promise<FormatName> {
-  if (wording === undefined) return readOps(file, push, reading);
-  const translator = new Translator(wording, push);
+  if (translation === undefined) return readOps(file, push, reading);
+  const translator = new Translator(translation, push);
   // Translate in `problemOf`, so that the reader adds the line number to errors.
   const format = await readOps(file, () => {}, { ...reading, problemOf: (op) => translator.push(op) });
   const problem = translator.end();

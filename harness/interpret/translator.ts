@@ -20,7 +20,7 @@ export interface TranslationSettings {
   /** Whether some arguments appear only on completions. A nil argument then counts as missing. */
   readonly hasLateArguments: boolean;
   /** Converts sets, steps and failed compare-and-sets to the form that the model expects. */
-  readonly words: ((op: Op) => Op) | undefined;
+  readonly convertOp: ((op: Op) => Op) | undefined;
   /** Returns an error message if the model cannot interpret the op. */
   readonly problemOf: ((op: Op) => string | undefined) | undefined;
 }
@@ -38,10 +38,10 @@ export class Translator {
   /** Processes that are writing `false`. For them, a `false` result is the written value and not a failure. */
   readonly #processesWritingFalse = new Set<ProcessId>();
 
-  constructor(wording: TranslationSettings, give: (op: Op) => void) {
-    this.#settings = wording;
+  constructor(settings: TranslationSettings, give: (op: Op) => void) {
+    this.#settings = settings;
     this.#emit = give;
-    this.#needsNoTranslation = wording.functions === undefined && wording.keys === 'as they are';
+    this.#needsNoTranslation = settings.functions === undefined && settings.keys === 'as they are';
   }
 
   /** Returns an error message if the op is invalid. Otherwise emits the op, now or later. */
@@ -85,7 +85,7 @@ export class Translator {
     const invocation = this.#bufferedOps[at]!;
     const { key = completion.key } = invocation;
     const value = needsArgument(invocation.f) ? (completion.value ?? invocation.value) : invocation.value;
-    const whole: Op = {
+    const fullInvocation: Op = {
       ...invocation,
       ...(key !== undefined && { key }),
       ...(value !== undefined && { value }),
@@ -99,9 +99,11 @@ export class Translator {
       if (problem !== undefined) return problem;
     }
     const problem =
-      completion.type === 'fail' && value === undefined ? undefined : this.#settings.problemOf?.(whole);
+      completion.type === 'fail' && value === undefined
+        ? undefined
+        : this.#settings.problemOf?.(fullInvocation);
     if (problem !== undefined) return problem;
-    this.#bufferedOps[at] = this.#settings.words?.(whole) ?? whole;
+    this.#bufferedOps[at] = this.#settings.convertOp?.(fullInvocation) ?? fullInvocation;
     this.#bufferIndexByProcess.delete(completion.process);
     return undefined;
   }
@@ -133,7 +135,7 @@ export class Translator {
   #check(op: Op): string | undefined {
     const problem = this.#settings.problemOf?.(op);
     if (problem !== undefined) return problem;
-    this.#emitOrBuffer(this.#settings.words?.(op) ?? op);
+    this.#emitOrBuffer(this.#settings.convertOp?.(op) ?? op);
     return undefined;
   }
 
@@ -155,8 +157,8 @@ export class Translator {
     const { functions, keys } = this.#settings;
     const op = keys === 'in steps' ? this.#fromSingleStep(read) : read;
     if (typeof op === 'string') return op;
-    const named = { ...op, f: functions?.get(op.f) ?? op.f };
-    return keys === 'in values' ? this.#withKey(named) : named;
+    const renamedOp = { ...op, f: functions?.get(op.f) ?? op.f };
+    return keys === 'in values' ? this.#withKey(renamedOp) : renamedOp;
   }
 
   #withKey({ value, ...op }: Op): Op | string {
@@ -175,10 +177,10 @@ export class Translator {
   }
 
   #fromSingleStep({ value, ...op }: Op): Op | string {
-    const [step, ...more] = stepsOf(value) ?? [];
+    const [step, ...otherSteps] = stepsOf(value) ?? [];
     if (step === undefined && op.type !== 'invoke')
       return extendObject(op, this.#currentSteps.get(op.process) ?? {});
-    if (step === undefined || step.f === 'other' || more.length > 0)
+    if (step === undefined || step.f === 'other' || otherSteps.length > 0)
       return `expected a transaction of one read or write, but found ${excerpt(value ?? null)}`;
     const doing = { f: step.f, key: this.#keyNames.nameFor(step.key) };
     if (op.type === 'invoke') this.#currentSteps.set(op.process, doing);

@@ -17,10 +17,14 @@ const eventsWithRead = (read: number) => [
 ];
 type Events = ReturnType<typeof eventsWithRead>;
 
-const withKindNames = (all: Events, call = 'call', answer = 'return') =>
-  all.map(({ isCall, ...rest }, at) => ({ ...rest, kind: isCall ? call : answer, time_ns: 100 * (at + 1) }));
+const withKindNames = (events: Events, call = 'call', answer = 'return') =>
+  events.map(({ isCall, ...rest }, at) => ({
+    ...rest,
+    kind: isCall ? call : answer,
+    time_ns: 100 * (at + 1),
+  }));
 
-describe.each<[string, (all: Events) => string]>([
+describe.each<[string, (events: Events) => string]>([
   ['call and return', (all) => toJsonLines(...withKindNames(all))],
   ['invoke and return', (all) => toJsonLines(...withKindNames(all, 'invoke'))],
   ['call and ok', (all) => toJsonLines(...withKindNames(all, 'call', 'ok'))],

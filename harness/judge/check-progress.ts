@@ -4,7 +4,7 @@ import { statusLine, type StatusOutput } from '../words/status-line.ts';
 export interface Progress {
   read(history: string, bytes: number): void;
   /** Reports how many keys have a verdict. */
-  checked(history: string, decided: number, keys: number): void;
+  reportDecidedKeys(history: string, decided: number, keys: number): void;
   /** Clears the status line. Call before writing other output. */
   clear(): void;
 }
@@ -13,7 +13,7 @@ export function createProgress(terminal: StatusOutput): Progress {
   const status = statusLine(terminal);
   return {
     read: (history, bytes) => status.show(() => `${history}: ${(bytes / 2 ** 20).toFixed(0)} MiB read`),
-    checked: (history, decided, keys) =>
+    reportDecidedKeys: (history, decided, keys) =>
       status.show((ms) => `${history}: ${decided} of ${keys} keys decided, ${(ms / 1000).toFixed(0)} s`),
     clear: status.clear,
   };

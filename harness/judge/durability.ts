@@ -7,16 +7,16 @@ import { readTranslatedOps, type TranslatedReadOptions } from '../interpret/read
 
 /** Reads the history a second time if it has final reads, so that other histories are not slowed down. */
 export async function withDurability(
-  judged: JudgeResult,
+  judgeResult: JudgeResult,
   file: string,
-  reading?: TranslatedReadOptions,
+  translatedReadOptions?: TranslatedReadOptions,
 ): Promise<JudgeResult> {
-  const [first] = judged.checks;
+  const [first] = judgeResult.checks;
   const details =
     first?.checker === 'transactions' ? (first.details as Partial<TransactionsDetails> | null) : null;
-  if (details?.finalReads == null) return judged;
+  if (details?.finalReads == null) return judgeResult;
   const checker = new Durability();
-  await readTranslatedOps(file, (op) => checker.push(op), reading);
-  const checks = judged.checks.toSpliced(1, 0, checker.finish() as JudgeResult['checks'][number]);
-  return { ...judged, checks, verdict: composeVerdicts(checks.map(({ verdict }) => verdict)) };
+  await readTranslatedOps(file, (op) => checker.push(op), translatedReadOptions);
+  const checks = judgeResult.checks.toSpliced(1, 0, checker.finish() as JudgeResult['checks'][number]);
+  return { ...judgeResult, checks, verdict: composeVerdicts(checks.map(({ verdict }) => verdict)) };
 }

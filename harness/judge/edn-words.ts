@@ -72,7 +72,8 @@ function extractEcho(value: Json): Json {
 
 function convertStepsOrRegisters(value: Json): Json {
   const entries = entriesOf(value);
-  if (entries !== undefined) return Object.fromEntries(entries.map(([key, held]) => [nameOf(key), held]));
+  if (entries !== undefined)
+    return Object.fromEntries(entries.map(([key, memberValue]) => [nameOf(key), memberValue]));
   if (!isList(value)) return value;
   return value.map((step) =>
     isList(step)

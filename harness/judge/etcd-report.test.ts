@@ -16,23 +16,23 @@ const put = (Key: string, Value: string, LeaseID = 0) => ({
 });
 const del = (Key: string) => ({ Type: 'delete-operation', Delete: { Key } });
 const get = (Start: string) => ({ Type: 'range-operation', Range: { Start, End: '' } });
-const txn = (Conditions: Json[], then: Json[], otherwise: Json[] = []) => ({
+const txn = (Conditions: Json[], onSuccess: Json[], onFailure: Json[] = []) => ({
   Type: 'txn',
-  Txn: { Conditions, OperationsOnSuccess: then, OperationsOnFailure: otherwise },
+  Txn: { Conditions, OperationsOnSuccess: onSuccess, OperationsOnFailure: onFailure },
 });
 const revisionCondition = (Key: string, ExpectedRevision: number) => [{ Key, ExpectedRevision }];
-const rangeRequest = (more = {}) => ({ Type: 'range', Range: { Start: 'a', End: 'z', ...more } });
+const rangeRequest = (overrides = {}) => ({ Type: 'range', Range: { Start: 'a', End: 'z', ...overrides } });
 const requestOfType = (Type: string, fields: Json) => ({
   Type,
   Range: null,
   [Type[0]!.toUpperCase() + Type.slice(1)]: fields,
 });
 
-const keyValue = (Key: string, Value: string, ModRevision: number, more = {}) => ({
+const keyValue = (Key: string, Value: string, ModRevision: number, overrides = {}) => ({
   Key,
   Value: { Value },
   ModRevision,
-  ...more,
+  ...overrides,
 });
 const txnResponse = (Revision: number, result: Json = {}, Failure = false) => ({
   Revision,

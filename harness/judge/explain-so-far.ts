@@ -14,16 +14,16 @@ import type { SeenViolation } from './online-protocol.ts';
 const TIMEOUT_MS = 20_000;
 
 /** Returns undefined if no explanation is available. An invariant violation needs only its description. */
-export async function explainSoFar(
+export async function explainOnlineViolation(
   file: string,
   { checker, key, index }: SeenViolation,
-  asked: {
+  options: {
     readonly model: Model | undefined;
     readonly system: string;
     readonly leaderRole: string | undefined;
   },
 ): Promise<Explanation | undefined> {
-  const { model, system } = asked;
+  const { model, system } = options;
   if (checker !== 'linearizable' || model === undefined) return undefined;
   const check = new Linearizable(model, { timeout: TIMEOUT_MS });
   // Stop after the violating operation completes, because later ops may contain unrelated violations.
@@ -35,6 +35,6 @@ export async function explainSoFar(
     if (op.index === index) process = op.process;
     else if (op.process === process) isOver = true;
   });
-  const leaderRole = asked.leaderRole ?? (await loadSystem(system)).leaderRole;
+  const leaderRole = options.leaderRole ?? (await loadSystem(system)).leaderRole;
   return explainFile(file, [await check.finish()], {}, { leaderRole });
 }

@@ -10,9 +10,9 @@ export function firstCheckCrash(
     // Each checker documents the shape of its details. `CheckerSet` supplies those of a checker that threw.
     const { error, stack, keys } = (details ?? {}) as Partial<LinearizableDetails & ThrownError>;
     const inThread = keys?.find?.(({ reason }) => reason?.kind === 'internal')?.reason?.message;
-    const said = typeof error === 'string' ? error : inThread;
-    if (said === undefined) continue;
-    const failure = new Error(`the check "${checker}" failed: ${said}`);
+    const errorMessage = typeof error === 'string' ? error : inThread;
+    if (errorMessage === undefined) continue;
+    const failure = new Error(`the check "${checker}" failed: ${errorMessage}`);
     failure.stack = stack ?? '';
     failure.name = /^\w+/.exec(failure.stack)?.[0] ?? failure.name;
     return failure;

@@ -122,11 +122,15 @@ test('a run passes only if all of its findings are known and its other checks ar
     { kind: 'missed event', what: 'a', ops: [1] },
     { kind: 'phantom event', what: 'b', ops: [2] },
   ]);
-  const both = ['watch: missed event', 'watch: phantom event'];
-  const meets = (known: string[], ...more: (typeof watch)[]): boolean =>
-    meetsExpectation({ verdict: 'invalid', checks: [watch, ...more] }, { expect: 'valid' }, new Set(known));
-  expect([meets([]), meets(both.slice(0, 1)), meets(both)]).toEqual([false, false, true]);
+  const bothSignatures = ['watch: missed event', 'watch: phantom event'];
+  const meets = (knownSignatures: string[], ...extraChecks: (typeof watch)[]): boolean =>
+    meetsExpectation(
+      { verdict: 'invalid', checks: [watch, ...extraChecks] },
+      { expect: 'valid' },
+      new Set(knownSignatures),
+    );
+  expect([meets([]), meets(bothSignatures.slice(0, 1)), meets(bothSignatures)]).toEqual([false, false, true]);
   expect(
-    meets(both, { checker: 'linearizable', verdict: 'unknown', summary: 'timeout', details: null }),
+    meets(bothSignatures, { checker: 'linearizable', verdict: 'unknown', summary: 'timeout', details: null }),
   ).toBe(false);
 });

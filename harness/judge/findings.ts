@@ -73,10 +73,10 @@ function formerGeneralKinds({ checker, summary }: CheckSummary): readonly string
 export function meetsExpectation(
   run: CheckedRun & Pick<RunVerdict, 'verdict'>,
   expectation: Expectation,
-  known: KnownSignatures = new Set(),
+  knownSignatures: KnownSignatures = new Set(),
 ): boolean {
   const findings = findingsOf(run);
-  const fresh = findings.filter((finding) => !isListed(finding, known));
+  const fresh = findings.filter((finding) => !isListed(finding, knownSignatures));
   if (expectation.expect === 'invalid') return fulfilsExpectation(fresh, expectation);
   const isConclusive = run.checks.every(({ verdict }) => verdict !== 'unknown') || explainsUnknown(findings);
   return run.verdict !== 'unknown' && fresh.length === 0 && isConclusive;
@@ -85,11 +85,11 @@ export function meetsExpectation(
 /** Returns the findings as `verdict.json` stores them. */
 export function storedFindings(
   run: CheckedRun,
-  known: KnownSignatures = new Set(),
+  knownSignatures: KnownSignatures = new Set(),
 ): NonNullable<RunVerdict['findings']> {
   return findingsOf(run).map((finding) => ({
     signature: signatureOf(finding),
     summary: finding.summary,
-    ...(isListed(finding, known) && { known: true as const }),
+    ...(isListed(finding, knownSignatures) && { known: true as const }),
   }));
 }

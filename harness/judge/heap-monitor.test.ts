@@ -5,7 +5,7 @@ test('a history that does not fit in memory is rejected, not counting garbage', 
   let [live, garbage, collected] = [0, 0, 0];
   const room = new HeapMonitor({
     limit: 100 * 2 ** 20,
-    used: () => (live + garbage) * 2 ** 20,
+    usedBytes: () => (live + garbage) * 2 ** 20,
     collect() {
       collected++;
       garbage = 0;

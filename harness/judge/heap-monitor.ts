@@ -8,7 +8,7 @@ export interface Heap {
   /** The heap limit in bytes. */
   readonly limit: number;
   /** Bytes in use, including garbage. */
-  used(): number;
+  usedBytes(): number;
   /** Runs the garbage collector. */
   collect(): void;
 }
@@ -30,13 +30,13 @@ export class HeapMonitor {
   /** Throws `AmbiguousHistoryError` if too little heap is left. */
   check(history: string, bytes: number): void {
     const { limit } = this.#heap;
-    if (this.#heap.used() < this.#nextCheckShare * limit) return;
+    if (this.#heap.usedBytes() < this.#nextCheckShare * limit) return;
     this.#heap.collect();
-    const share = this.#heap.used() / limit;
+    const share = this.#heap.usedBytes() / limit;
     if (share >= MAX_HEAP_SHARE) {
-      const [megabytes, wanted] = [limit / 2 ** 20, (2 * limit) / 2 ** 20].map(Math.round);
+      const [megabytes, suggestedMegabytes] = [limit / 2 ** 20, (2 * limit) / 2 ** 20].map(Math.round);
       throw new AmbiguousHistoryError(
-        `${history}: exceeded Node’s heap limit of ${count(megabytes!)} MB after reading ${count(Math.round(bytes / 2 ** 20))} MB; raise the limit (NODE_OPTIONS=--max-old-space-size=${wanted}), or check fewer keys at a time`,
+        `${history}: exceeded Node’s heap limit of ${count(megabytes!)} MB after reading ${count(Math.round(bytes / 2 ** 20))} MB; raise the limit (NODE_OPTIONS=--max-old-space-size=${suggestedMegabytes}), or check fewer keys at a time`,
       );
     }
     this.#nextCheckShare = Math.max(MAX_HEAP_SHARE, share + GC_GROWTH_SHARE);
@@ -45,7 +45,7 @@ export class HeapMonitor {
 
 const NODE_HEAP: Heap = {
   limit: getHeapStatistics().heap_size_limit,
-  used: () => getHeapStatistics().used_heap_size,
+  usedBytes: () => getHeapStatistics().used_heap_size,
   collect() {
     setFlagsFromString('--expose-gc');
     (runInNewContext('gc') as () => void)();

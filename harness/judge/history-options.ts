@@ -15,24 +15,24 @@ import { MODELS, unsupportedOpDetector } from './models.ts';
 import type { TranslationSettings } from '../interpret/translator.ts';
 import { AmbiguousHistoryError } from '../interpret/ambiguous-history-error.ts';
 
-/** `own` is a user-supplied model. `invariants` are those of the plan's system, if checked. Throws `AmbiguousHistoryError`. */
+/** `customModel` is a user-supplied model. `invariants` are those of the plan's system, if checked. Throws `AmbiguousHistoryError`. */
 export function historyJudgeOptions(
-  meaning: Interpretation,
+  interpretation: Interpretation,
   plan: Plan | undefined,
   timeout: number,
-  own?: Model,
+  customModel?: Model,
   invariants?: SystemInvariants,
 ): JudgeOptions & { readonly linearizable: { readonly modelOptions: ModelOptions } } {
-  const { checks, keys, initial, nilReads } = meaning;
+  const { checks, keys, initial, nilReads } = interpretation;
   const modelOptions: ModelOptions = {
     ...(initial.value !== null && { initial: initial.value as Value }),
     ...(nilReads.value === 'unknown' && { nullReads: 'unknown' }),
   };
-  const model = own ?? (meaning.model && findModel(meaning.model.value, modelOptions));
-  if (meaning.model !== undefined && meaning.model.from !== 'plan' && model === undefined) {
-    const own = workloads[meaning.model.value]?.checks[0];
+  const model = customModel ?? (interpretation.model && findModel(interpretation.model.value, modelOptions));
+  if (interpretation.model !== undefined && interpretation.model.from !== 'plan' && model === undefined) {
+    const workloadCheck = workloads[interpretation.model.value]?.checks[0];
     throw new AmbiguousHistoryError(
-      `the workload ${meaning.model.value} has no model for the check ${checks[0]}; use --checker ${own}`,
+      `the workload ${interpretation.model.value} has no model for the check ${checks[0]}; use --checker ${workloadCheck}`,
     );
   }
   return {
@@ -48,16 +48,16 @@ export function historyJudgeOptions(
       guard: plan.guard,
     }),
     timeout,
-    ...(meaning.level && { level: meaning.level.value }),
+    ...(interpretation.level && { level: interpretation.level.value }),
     linearizable: { modelOptions },
-    reading: {
-      aliases: meaning.aliases,
+    readOptions: {
+      aliases: interpretation.aliases,
       key: keys.value.from === 'member' || keys.value.from === 'nowhere' ? keys.value : KEY_MEMBER,
       // A history that Faultline recorded already uses the function names that its checks expect.
-      wording:
-        plan !== undefined && meaning.model === undefined
+      translation:
+        plan !== undefined && interpretation.model === undefined
           ? undefined
-          : translationSettingsOf(meaning, own !== undefined),
+          : translationSettingsOf(interpretation, customModel !== undefined),
     },
   };
 }
@@ -93,7 +93,7 @@ function translationSettingsOf(
     keys:
       keys.value.from === 'value' ? 'in values' : keys.value.from === 'steps' ? 'in steps' : 'as they are',
     hasLateArguments,
-    words: [failedCasOf(failedCas.value), nil, words].reduce(chainConversions),
+    convertOp: [failedCasOf(failedCas.value), nil, words].reduce(chainConversions),
     problemOf:
       !isOwn && model !== undefined && Object.hasOwn(MODELS, name) ? unsupportedOpDetector(name) : undefined,
   };

@@ -87,15 +87,15 @@ export class HistoryProfiler {
       this.#lookForKey(op);
       return;
     }
-    const asked = this.#openOperations.get(process)?.value;
+    const invokedValue = this.#openOperations.get(process)?.value;
     if (type !== 'ok') {
       this.#hasUnansweredReads ||= matchingFunction(op.f, ['read']) !== undefined;
       return;
     }
-    this.#hasNilAnswers ||= value === null && (asked ?? null) === null;
+    this.#hasNilAnswers ||= value === null && (invokedValue ?? null) === null;
     if (!this.#hasNilReads && (asKeyValuePair(value) ?? [null, value])[1] === null)
       this.#hasNilReads = matchingFunction(op.f, ['read']) !== undefined;
-    if (isSameValue(asked, value)) return;
+    if (isSameValue(invokedValue, value)) return;
     if (typeof (asKeyValuePair(value)?.[1] ?? value) === 'number') this.#functionsReturningNumbers.add(op.f);
     use.resultShapes.add(shapeOf(value));
     const pair = asKeyValuePair(value);

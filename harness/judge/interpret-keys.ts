@@ -27,10 +27,11 @@ export function interpretKeys(
       'all values are pairs: pass --key value if each is [key value], or --key none if one object holds pairs',
     );
   }
-  const bare = profile.hasKeys || model === 'semaphore' ? undefined : functionWithPossibleKey(profile, names);
-  if (bare !== undefined) {
+  const ambiguousFunction =
+    profile.hasKeys || model === 'semaphore' ? undefined : functionWithPossibleKey(profile, names);
+  if (ambiguousFunction !== undefined) {
     throw new AmbiguousHistoryError(
-      `${bare} takes no value, but has one here: pass --key value if that is the key, or --key none to ignore it`,
+      `${ambiguousFunction} takes no value, but has one here: pass --key value if that is the key, or --key none to ignore it`,
     );
   }
   return { value: { from: 'member', name: 'key' }, from: 'history' };

@@ -61,8 +61,8 @@ function inferModel(profile: HistoryProfile, { map = new Map(), init }: UserOpti
   if (transactions === 'many') throw new AmbiguousHistoryError(UNSUPPORTED_STEPS_MESSAGE);
   // Only `multi-register` supports per-key initial values.
   if (transactions === 'single') return entriesOf(init) !== undefined ? 'multi-register' : 'register';
-  const shapes = (has: 'argumentShapes' | 'resultShapes', wanted: Shape): boolean =>
-    [...functions.values()].some((use) => use[has].has(wanted));
+  const shapes = (has: 'argumentShapes' | 'resultShapes', wantedShape: Shape): boolean =>
+    [...functions.values()].some((use) => use[has].has(wantedShape));
   const names = [...functions.keys()].map((f) => map.get(f) ?? f);
   const fits = modelsFor(names);
   const listed = `functions: ${[...functions.keys()].join(', ')}`;

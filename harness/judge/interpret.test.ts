@@ -8,7 +8,7 @@ import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
 import { HistoryFormatError } from '../../history/reader.ts';
 import { prepare, type CheckRequest } from './prepare.ts';
-import { judgePrepared } from './judged.ts';
+import { judgePreparedHistory } from './judged.ts';
 import { AmbiguousHistoryError } from '../interpret/ambiguous-history-error.ts';
 
 let folder: string;
@@ -17,7 +17,7 @@ beforeEach(() => {
 });
 afterEach(() => rmSync(folder, { recursive: true }));
 
-const silentProgress = { read: () => {}, checked: () => {}, clear: () => {} };
+const silentProgress = { read: () => {}, reportDecidedKeys: () => {}, clear: () => {} };
 
 /** `[process, type, f, value]`, with the value as its format writes it. */
 type Line = readonly [process: number, type: 'invoke' | 'ok' | 'fail' | 'info', f: string, value?: string];
@@ -32,18 +32,18 @@ const FORMATS: { readonly [name: string]: (line: Line, index: number) => string 
 async function verdictOf(
   format: string,
   lines: readonly Line[],
-  said: Partial<CheckRequest> = {},
+  userOptions: Partial<CheckRequest> = {},
 ): Promise<string> {
   const file = join(folder, 'history');
   writeFileSync(file, `${lines.map((line, index) => FORMATS[format]!(line, index)).join('\n')}\n`);
-  const checkRequest: CheckRequest = { timeout: 60_000, memory: 2 ** 28, ...said };
+  const checkRequest: CheckRequest = { timeout: 60_000, memory: 2 ** 28, ...userOptions };
   try {
-    const { judged, prepared, otherChoice } = await judgePrepared(
+    const { judged, preparedHistory, otherChoice } = await judgePreparedHistory(
       await prepare(file, checkRequest, false, silentProgress),
       checkRequest,
       silentProgress,
     );
-    return [judged.verdict, prepared.about, ...(otherChoice ? [otherChoice.option] : [])].join(' | ');
+    return [judged.verdict, preparedHistory.about, ...(otherChoice ? [otherChoice.option] : [])].join(' | ');
   } catch (error) {
     if (error instanceof AmbiguousHistoryError || error instanceof HistoryFormatError)
       return `refused: ${error.message}`;
@@ -55,10 +55,10 @@ async function verdictOf(
 const completedOperation = (
   process: number,
   f: string,
-  asked?: string,
-  answered = asked,
+  invokedValue?: string,
+  answered = invokedValue,
 ): readonly Line[] => [
-  [process, 'invoke', f, asked],
+  [process, 'invoke', f, invokedValue],
   [process, 'ok', f, answered],
 ];
 
@@ -155,8 +155,8 @@ describe('the model', () => {
     ],
   ])(
     'the model is inferred from the function names, or the history is rejected: %s',
-    async (_, format, lines, said, expected) => {
-      expect(await verdictOf(format, lines, said)).toMatch(expected);
+    async (_, format, lines, userOptions, expected) => {
+      expect(await verdictOf(format, lines, userOptions)).toMatch(expected);
     },
   );
 });
@@ -228,9 +228,12 @@ describe('transactions', () => {
       { init: { x: 5 } },
       /^valid/,
     ],
-  ])('a model is inferred for an imported history of transactions: %s', async (_, lines, said, expected) => {
-    expect(await verdictOf('edn', lines, said)).toMatch(expected);
-  });
+  ])(
+    'a model is inferred for an imported history of transactions: %s',
+    async (_, lines, userOptions, expected) => {
+      expect(await verdictOf('edn', lines, userOptions)).toMatch(expected);
+    },
+  );
 });
 
 describe('keys', () => {
@@ -307,8 +310,8 @@ describe('keys', () => {
     ],
   ])(
     "an imported history's keys are detected, or the user is asked to name them: %s",
-    async (_, format, lines, said, expected) => {
-      expect(await verdictOf(format, lines, said)).toMatch(expected);
+    async (_, format, lines, userOptions, expected) => {
+      expect(await verdictOf(format, lines, userOptions)).toMatch(expected);
     },
   );
 });
@@ -426,8 +429,8 @@ describe('initial values, nil and results', () => {
     ],
   ])(
     'initial values, nil and boolean results of an imported history are interpreted: %s',
-    async (_, format, lines, said, expected) => {
-      expect(await verdictOf(format, lines, said)).toMatch(expected);
+    async (_, format, lines, userOptions, expected) => {
+      expect(await verdictOf(format, lines, userOptions)).toMatch(expected);
     },
   );
 });
@@ -464,8 +467,8 @@ test.each<[string, string, readonly Line[], Partial<CheckRequest>, RegExp]>([
     { model: 'kv' },
     /^invalid/,
   ],
-])('an ambiguous history is interpreted or rejected: %s', async (_, format, lines, said, expected) => {
-  expect(await verdictOf(format, lines, said)).toMatch(expected);
+])('an ambiguous history is interpreted or rejected: %s', async (_, format, lines, userOptions, expected) => {
+  expect(await verdictOf(format, lines, userOptions)).toMatch(expected);
 });
 
 test.each(['k', 'lock', 'accountId', 'file-name'])(

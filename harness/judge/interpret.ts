@@ -36,7 +36,7 @@ export function interpretationOf(
   userOptions: UserOptions,
 ): Interpretation {
   const functionNames = new Map(
-    [...(userOptions.map ?? [])].filter(([, ours]) => !OUTCOME_ALIASES.has(ours)),
+    [...(userOptions.map ?? [])].filter(([, canonicalName]) => !OUTCOME_ALIASES.has(canonicalName)),
   );
   const { map: _, ...rest } = userOptions;
   const meaning = interpret(
@@ -62,19 +62,24 @@ function interpret(
   const model = needsModel
     ? withResultCheckingModel(selectModel(profile, plan, userOptions), profile, userOptions)
     : undefined;
-  const known = userOptions.ownModel === undefined ? supportedFunctions(model?.value, checks) : undefined;
+  const knownFunctions =
+    userOptions.ownModel === undefined ? supportedFunctions(model?.value, checks) : undefined;
   const names =
-    plan !== undefined || known === undefined
+    plan !== undefined || knownFunctions === undefined
       ? (plan === undefined && userOptions.map) || new Map<string, string>()
       : resolveFunctionNames(
           isTransactional ? profile.functions : effectiveFunctions(profile, model?.value),
-          known,
+          knownFunctions,
           userOptions.map ?? new Map(),
           model?.value ?? checks[0]!,
           checkersByName[checks[0]!].importedFunctions,
         );
-  if (plan === undefined && known !== undefined && (model === undefined || profile.transactions === 'none'))
-    rejectUnknownFunctions(profile, names, known, model?.value, checks);
+  if (
+    plan === undefined &&
+    knownFunctions !== undefined &&
+    (model === undefined || profile.transactions === 'none')
+  )
+    rejectUnknownFunctions(profile, names, knownFunctions, model?.value, checks);
   const keys: SourcedSetting<KeyInterpretation> = isTransactional
     ? { value: { from: 'nowhere' }, from: 'history' }
     : plan !== undefined && userOptions.key === undefined
@@ -107,7 +112,7 @@ function interpret(
         ? { value: plan.isolation, from: 'plan' }
         : optionOrDefault(userOptions.level, DEFAULT_LEVEL),
     functions: {
-      value: new Map([...names].filter(([theirs, ours]) => theirs !== ours)),
+      value: new Map([...names].filter(([userName, canonicalName]) => userName !== canonicalName)),
       from: userOptions.map === undefined ? 'history' : 'option',
     },
     readsHaveValues:
@@ -169,9 +174,9 @@ function initialValuesByKey(init: Json): Json {
     : Object.fromEntries(entries.map(([key, value]) => [nameOf(key), value]));
 }
 
-function optionOrDefault<T>(userOptions: T | undefined, otherwise: T): SourcedSetting<T> {
+function optionOrDefault<T>(userOptions: T | undefined, defaultValue: T): SourcedSetting<T> {
   return userOptions === undefined
-    ? { value: otherwise, from: 'default' }
+    ? { value: defaultValue, from: 'default' }
     : { value: userOptions, from: 'option' };
 }
 
@@ -204,7 +209,7 @@ function effectiveFunctions(
 function rejectUnknownFunctions(
   profile: HistoryProfile,
   names: FunctionNames,
-  known: readonly string[],
+  knownFunctions: readonly string[],
   model: string | undefined,
   [checker]: readonly CheckerName[],
 ): void {
@@ -215,8 +220,8 @@ function rejectUnknownFunctions(
   // If another model would fit, do not throw: the reader reports the first unsupported op with its line number.
   if (model !== undefined && (advice === undefined || advice.startsWith('use --model'))) return;
   const subject = model === undefined ? `check ${checker}` : `model ${model}`;
-  const free = known.find((name) => ![...names.values()].includes(name)) ?? known[0];
+  const free = knownFunctions.find((name) => ![...names.values()].includes(name)) ?? knownFunctions[0];
   throw new AmbiguousHistoryError(
-    `the ${subject} has the functions ${known.join(', ')}, but this history has ${unknown.join(', ')}; ${advice ?? `map them with --map ${free}=${shellWord(unknown[0]!)}`}`,
+    `the ${subject} has the functions ${knownFunctions.join(', ')}, but this history has ${unknown.join(', ')}; ${advice ?? `map them with --map ${free}=${shellWord(unknown[0]!)}`}`,
   );
 }

@@ -4,21 +4,21 @@ import { startsWithValue } from './models.ts';
 import { formatValue } from '../../history/notation.ts';
 import type { SourcedSetting, KeyInterpretation, Interpretation, SettingSource } from './interpretation.ts';
 
-export function describeInterpretation(meaning: Interpretation): string {
-  const { model, checks, initial, nilReads, failedCas, functions, level, transactionsOn } = meaning;
+export function describeInterpretation(interpretation: Interpretation): string {
+  const { model, checks, initial, nilReads, failedCas, functions, level, transactionsOn } = interpretation;
   if (level !== undefined)
     return `transactions on ${transactionsOn}, expected to be ${level.value}${initial.value === null ? '' : `, from ${formatValue(initial.value)}`}`;
-  const held =
+  const checkedText =
     model === undefined
       ? checks.join(', ')
-      : `${isAbsolute(model.value) ? relative('', model.value) : model.value}${startsEmpty(meaning) ? '' : ` from ${formatValue(initial.value ?? (model.value.endsWith('counter') ? 0 : null))}`}`;
+      : `${isAbsolute(model.value) ? relative('', model.value) : model.value}${startsEmpty(interpretation) ? '' : ` from ${formatValue(initial.value ?? (model.value.endsWith('counter') ? 0 : null))}`}`;
   return [
-    held,
-    describeKeys(meaning),
+    checkedText,
+    describeKeys(interpretation),
     ...(nilReads.value === 'unknown' ? ['nil reads ignored'] : []),
-    ...(meaning.isNilZero && meaning.hasNilReads ? ['nil read as 0'] : []),
+    ...(interpretation.isNilZero && interpretation.hasNilReads ? ['nil read as 0'] : []),
     ...(failedCas.from === 'option' ? [`failed cas ${failedCas.value}`] : []),
-    ...[...functions.value].map(([theirs, ours]) => `${theirs} is ${ours}`),
+    ...[...functions.value].map(([userName, canonicalName]) => `${userName} is ${canonicalName}`),
   ].join(', ');
 }
 
@@ -30,17 +30,19 @@ const SOURCE_LABELS: { readonly [source in SettingSource]: string } = {
 };
 
 /** Returns a line that gives the source of each choice. */
-export function describeSources(meaning: Interpretation): string {
-  const { model, keys, initial, nilReads, functions, level } = meaning;
-  const of = (what: string, { from }: SourcedSetting<unknown>, option = ''): string =>
-    `${what}: ${SOURCE_LABELS[from]}${from === 'default' ? ` (set with ${option})` : ''}`;
-  if (level !== undefined) return of('level', level, '--level');
+export function describeSources(interpretation: Interpretation): string {
+  const { model, keys, initial, nilReads, functions, level } = interpretation;
+  const describeSource = (label: string, { from }: SourcedSetting<unknown>, option = ''): string =>
+    `${label}: ${SOURCE_LABELS[from]}${from === 'default' ? ` (set with ${option})` : ''}`;
+  if (level !== undefined) return describeSource('level', level, '--level');
   return [
-    ...(model === undefined ? [] : [of('model', model)]),
-    of('keys', keys),
-    ...(model === undefined || startsEmpty(meaning) ? [] : [of('initial value', initial, '--init')]),
-    ...(nilReads.from === 'option' ? [of('nil reads', nilReads)] : []),
-    ...(functions.value.size === 0 ? [] : [of('functions', functions)]),
+    ...(model === undefined ? [] : [describeSource('model', model)]),
+    describeSource('keys', keys),
+    ...(model === undefined || startsEmpty(interpretation)
+      ? []
+      : [describeSource('initial value', initial, '--init')]),
+    ...(nilReads.from === 'option' ? [describeSource('nil reads', nilReads)] : []),
+    ...(functions.value.size === 0 ? [] : [describeSource('functions', functions)]),
   ].join(' · ');
 }
 

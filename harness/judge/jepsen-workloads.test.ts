@@ -6,8 +6,8 @@ type Case = readonly [name: string, operations: readonly string[], expected: Reg
 
 const FINAL_READ_SUFFIX = '| :final? true';
 
-function testCases(shared: TextOptions, all: readonly Case[]): void {
-  test.each(all.map(([name, operations, expected, options]) => ({ name, operations, expected, options })))(
+function testCases(shared: TextOptions, cases: readonly Case[]): void {
+  test.each(cases.map(([name, operations, expected, options]) => ({ name, operations, expected, options })))(
     'a Jepsen history gets the expected result: $name',
     async ({ operations, expected, options }) => {
       const text = await checkText(ednHistory(...operations), { ...shared, ...options });
@@ -38,9 +38,17 @@ describe('bank', () => {
 
 describe('echo', () => {
   testCases({ workload: 'echo' }, [
-    ['the whole reply', ['0 echo "a" -> {:echo "a", :in_reply_to 1, :type "echo_ok"}'], /^valid/],
-    ['another payload', ['0 echo "a" -> {:echo "b", :type "echo_ok"}'], /^invalid.*"a" with "b"/s],
-    ['no payload', ['0 echo "a" -> {:type "echo_ok"}'], /^invalid.*\{:type "echo_ok"\}/s],
+    [
+      'an echo whose result is the whole reply',
+      ['0 echo "a" -> {:echo "a", :in_reply_to 1, :type "echo_ok"}'],
+      /^valid/,
+    ],
+    [
+      'an echo with a different payload',
+      ['0 echo "a" -> {:echo "b", :type "echo_ok"}'],
+      /^invalid.*"a" with "b"/s,
+    ],
+    ['an echo without a payload', ['0 echo "a" -> {:type "echo_ok"}'], /^invalid.*\{:type "echo_ok"\}/s],
   ]);
 });
 
@@ -48,7 +56,7 @@ describe('counters', () => {
   const adds = ['0 add 2', '1 add -5', '2 add 10 | info'];
   testCases({ workload: 'pn-counter' }, [
     [
-      'marked reads',
+      'counter reads that are marked as final',
       [
         ...adds,
         '0 read nil -> 0',
@@ -58,19 +66,19 @@ describe('counters', () => {
       /^valid/,
     ],
     [
-      'a wrong one',
+      'a wrong final read of a counter',
       [...adds, `0 read nil -> -3 ${FINAL_READ_SUFFIX}`, `1 read nil -> 2 ${FINAL_READ_SUFFIX}`],
       /^invalid.*2 on process 1/s,
     ],
     [
-      'one that timed out',
+      'a final read of a counter that timed out',
       [...adds, '1 read nil -> 0', `0 read nil -> -3 ${FINAL_READ_SUFFIX}`, `1 read nil | info :final? true`],
       /^valid/,
     ],
     ['unmarked reads after a pause', [...adds, 'wait', '1 read nil -> 2'], /^invalid.*no read is marked/s],
     ['unmarked reads at once', [...adds, '0 read nil -> -3', '1 read nil -> 2'], /^unknown.*too soon/s],
     [
-      'a first value',
+      'a counter with an initial value',
       ['0 increment 2', '0 dec nil', `0 read nil -> 6 ${FINAL_READ_SUFFIX}`],
       /^valid/,
       { init: 5 },
@@ -100,7 +108,7 @@ describe('sets', () => {
       /^valid/,
     ],
     [
-      'a node that lacks one',
+      'a node that lacks an element of a set',
       [...adds, 'wait', '0 read nil -> #{:a}', '1 read nil -> #{:a :b}'],
       /^invalid.*:b never reached process 0/s,
     ],
@@ -129,7 +137,7 @@ describe('queues and ids', () => {
   const queue = ['0 enqueue 1', '0 enqueue 2', '1 dequeue nil -> 2', '1 dequeue nil | fail :error :empty'];
   testCases({}, [
     ['a drain', [...queue, '1 drain nil -> #{1}'], /^valid/, { workload: 'queue' }],
-    ['a loss', [...queue, '1 drain nil -> []'], /^invalid/, { checker: 'total-queue' }],
+    ['a lost queue element', [...queue, '1 drain nil -> []'], /^invalid/, { checker: 'total-queue' }],
     [
       'a model without drain',
       [...queue, '1 drain nil -> [1]'],
@@ -165,13 +173,13 @@ describe('kafka', () => {
       /^invalid.*disorder/s,
     ],
     [
-      'the same after subscribe',
+      'a poll that goes back after subscribe',
       ['1 subscribe [7]', ...sends, poll('[0 :a] [2 :b]'), poll('[2 :b]')],
       /^valid/,
     ],
     ['a message not polled yet', ['1 assign [7]', ...sends, poll('[0 :a]')], /^valid/],
     [
-      'one that the final polls lack',
+      'a message that the final polls lack',
       [...sends, '1 assign [7] | :seek-to-beginning? true', poll('[0 :a]')],
       /^invalid.*lost: :b/s,
     ],

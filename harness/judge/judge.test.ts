@@ -14,8 +14,8 @@ async function verdictsOf(
   onTestFinished(() => rmSync(folder, { recursive: true }));
   const file = join(folder, 'history.jsonl');
   writeFileSync(file, ops.map((op, index) => `${JSON.stringify({ index, time: index, ...op })}\n`).join(''));
-  const judged = await judge(file, { workload: register, checks, require: undefined, timeout: 60_000 });
-  return judged.checks.slice(0, checks.length).map(({ checker, verdict }) => [checker, verdict]);
+  const judgeResult = await judge(file, { workload: register, checks, require: undefined, timeout: 60_000 });
+  return judgeResult.checks.slice(0, checks.length).map(({ checker, verdict }) => [checker, verdict]);
 }
 
 test('the checks requested for a history run in the given order', async () => {

@@ -10,7 +10,7 @@ import { checkersByName, type CheckerName } from '../../checkers/catalogue.ts';
 import { CheckerSet } from '../../checkers/compose.ts';
 import type { SystemInvariants } from '../../checkers/invariants/invariants.ts';
 import type { LinearizableOptions } from '../../checkers/linearizable/linearizable.ts';
-import type { LongOptions } from '../../checkers/linearizable/long/long-linearizable.ts';
+import type { LongHistoryOptions } from '../../checkers/linearizable/long/long-linearizable.ts';
 import { Assertions } from '../../checkers/run/assertions.ts';
 import type { LogLines } from '../../checkers/run/log-lines.ts';
 import { PANIC_PATTERN } from '../../checkers/run/log-pattern.ts';
@@ -79,11 +79,11 @@ export interface JudgeOptions {
   /** Set instead of `limits` if another thread enforces the user's limits. */
   readonly supervisor?: Supervisor | undefined;
   /** Whether to also measure latency and availability under faults. Defaults to true. */
-  readonly measured?: boolean;
+  readonly includesMeasurements?: boolean;
   /** Additional options for the `linearizable` check. */
   readonly linearizable?: Omit<LinearizableOptions, 'timeout' | 'startThreads'>;
   /** Options for reading and interpreting the history. */
-  readonly reading?: Omit<TranslatedReadOptions, 'onTorn' | 'onChange'>;
+  readonly readOptions?: Omit<TranslatedReadOptions, 'onTorn' | 'onChange'>;
 }
 
 /** The thread that terminates a check at its time or memory limit, and then reports the results received so far. */
@@ -92,7 +92,7 @@ export interface Supervisor {
   readonly deadline: number | undefined;
   readonly spareMemory: (() => number) | undefined;
   /** Called with the results so far, and the names of the checks that have none yet. */
-  onPartial(judged: Omit<JudgeResult, 'verdict'>, pending: readonly string[]): void;
+  onPartial(judgeResult: Omit<JudgeResult, 'verdict'>, pending: readonly string[]): void;
 }
 
 export interface JudgeResult extends Pick<RunVerdict, 'verdict' | 'ops' | 'checks'> {
@@ -108,69 +108,75 @@ export interface JudgeResult extends Pick<RunVerdict, 'verdict' | 'ops' | 'check
 
 /** Checks a history file. Throws `HistoryFormatError` if the file is not a history. */
 export async function judge(file: string, judgeOptions: JudgeOptions): Promise<JudgeResult> {
-  const asked = { logs: () => readRunLogs(file), sdkOutputs: () => readSdkOutputs(file), ...judgeOptions };
+  const optionsWithLogs = {
+    logs: () => readRunLogs(file),
+    sdkOutputs: () => readSdkOutputs(file),
+    ...judgeOptions,
+  };
   // Do not check in segments if a witness is requested: it lists every operation, so it cannot be built in bounded
   // memory.
-  const maySegment = canSegment(asked.checks, asked.workload.model) && !asked.linearizable?.witness;
-  if (maySegment && looksLong(file)) return judgeInSegments(file, asked);
-  const judgement = new RunningCheck(asked);
+  const maySegment =
+    canSegment(optionsWithLogs.checks, optionsWithLogs.workload.model) &&
+    !optionsWithLogs.linearizable?.witness;
+  if (maySegment && looksLong(file)) return judgeInSegments(file, optionsWithLogs);
+  const judgement = new RunningCheck(optionsWithLogs);
   const notes = new HistoryReadNotices();
   let isLong = false;
   const format = await readTranslatedOps(file, (op) => judgement.push(op), {
-    ...asked.reading,
+    ...optionsWithLogs.readOptions,
     ...notes.listeners,
     onProgress: (bytes) => {
       isLong = maySegment && bytes > LONG_HISTORY_BYTES;
-      return isLong || judgement.isStopped ? 'stop' : asked.reading?.onProgress?.(bytes);
+      return isLong || judgement.isStopped ? 'stop' : optionsWithLogs.readOptions?.onProgress?.(bytes);
     },
   });
-  if (isLong) return judgeInSegments(file, asked);
-  return finishJudgement(judgement, notes, format, asked);
+  if (isLong) return judgeInSegments(file, optionsWithLogs);
+  return finishJudgement(judgement, notes, format, optionsWithLogs);
 }
 
 async function judgeInSegments(file: string, judgeOptions: JudgeOptions): Promise<JudgeResult> {
-  const { reading = {}, timeout, isTimeoutDefault = false } = judgeOptions;
+  const { readOptions = {}, timeout, isTimeoutDefault = false } = judgeOptions;
   const deadline = judgeOptions.supervisor?.deadline ?? judgeOptions.limits?.deadline;
-  const long = new LongHistory(file, reading, timeout, isTimeoutDefault, deadline);
-  const judgement = new RunningCheck(judgeOptions, long);
+  const longHistory = new LongHistory(file, readOptions, timeout, isTimeoutDefault, deadline);
+  const judgement = new RunningCheck(judgeOptions, longHistory);
   const notes = new HistoryReadNotices();
   let isLate = false;
-  const format = await long.reread(
+  const format = await longHistory.rereadHistory(
     (op) => judgement.push(op),
-    () => (isLate = long.isTimedOut),
+    () => (isLate = longHistory.isTimedOut),
     notes.listeners,
   );
-  const judged = await finishJudgement(judgement, notes, format, isLate ? {} : judgeOptions);
-  if (!isLate) return judged;
+  const judgeResult = await finishJudgement(judgement, notes, format, isLate ? {} : judgeOptions);
+  if (!isLate) return judgeResult;
   // The time limit ended reading early, so no check has seen the whole history.
-  const seconds = long.timeLimit() / 1000;
-  const summary = `no verdict within ${seconds} s: ${judged.ops} operations were read; allow more with faultline check --timeout`;
+  const seconds = longHistory.timeLimit() / 1000;
+  const summary = `no verdict within ${seconds} s: ${judgeResult.ops} operations were read; allow more with faultline check --timeout`;
   const checks = [{ checker: 'linearizable', verdict: 'unknown' as const, summary, details: null }];
-  return { ...judged, verdict: 'unknown', checks };
+  return { ...judgeResult, verdict: 'unknown', checks };
 }
 
 async function finishJudgement(
   judgement: RunningCheck,
-  { torn, changes }: HistoryReadNotices,
+  { tornLine, changes }: HistoryReadNotices,
   format: FormatName,
   { supervisor }: Pick<JudgeOptions, 'supervisor'>,
 ): Promise<JudgeResult> {
-  const file = { torn, format, changes };
-  const onPartial: OnPartial | undefined =
+  const file = { torn: tornLine, format, changes };
+  const onPartial: PartialResultListener | undefined =
     supervisor && (({ pending, ...partial }) => supervisor.onPartial({ ...partial, ...file }, pending));
   return { ...(await judgement.finish(onPartial)), ...file };
 }
 
-type OnPartial = (
+type PartialResultListener = (
   partial: Pick<RunVerdict, 'ops' | 'checks'> & { readonly pending: readonly string[] },
 ) => void;
 
 /** Collects what the reader reports about the file. */
 class HistoryReadNotices {
-  torn: TornLine | undefined;
+  tornLine: TornLine | undefined;
   readonly changes: string[] = [];
   readonly listeners: Pick<TranslatedReadOptions, 'onTorn' | 'onChange'> = {
-    onTorn: (line) => (this.torn = line),
+    onTorn: (line) => (this.tornLine = line),
     onChange: (change) => this.changes.push(change),
   };
 }
@@ -181,9 +187,9 @@ export class RunningCheck {
   #ops = 0;
   /** Whether this is the history of a run that has not reached its final reads. */
   #endedEarly: boolean;
-  #onPartial: OnPartial | undefined;
+  #onPartial: PartialResultListener | undefined;
 
-  constructor(judgeOptions: Omit<JudgeOptions, 'reading'>, long?: LongOptions) {
+  constructor(judgeOptions: Omit<JudgeOptions, 'readOptions'>, long?: LongHistoryOptions) {
     this.#endedEarly = judgeOptions.require !== undefined;
     const onDecided = (result: CheckResult): void => {
       this.#checkers.setProvisional(result.checker, result);
@@ -205,7 +211,7 @@ export class RunningCheck {
   }
 
   /** Calls `onPartial` if a violation or the requested isolation level is known before all checks have finished. */
-  async finish(onPartial?: OnPartial): Promise<Pick<RunVerdict, 'verdict' | 'ops' | 'checks'>> {
+  async finish(onPartial?: PartialResultListener): Promise<Pick<RunVerdict, 'verdict' | 'ops' | 'checks'>> {
     this.#onPartial = onPartial;
     const results = await this.#checkers.finish(({ verdict }) => {
       if (verdict === 'invalid' && this.#checkers.partialResults.pending.length > 0) this.#reportPartial();
@@ -219,9 +225,11 @@ export class RunningCheck {
     this.#onPartial?.({ ops: this.#ops, checks: this.#visibleChecks(checks), pending });
   }
 
-  #visibleChecks(all: readonly CheckResult[]): RunVerdict['checks'] {
+  #visibleChecks(checkResults: readonly CheckResult[]): RunVerdict['checks'] {
     // `unreadable` only names a cause of unanswered reads, so it appears only if it found one.
-    const results = all.filter(({ checker, verdict }) => checker !== 'unreadable' || verdict === 'invalid');
+    const results = checkResults.filter(
+      ({ checker, verdict }) => checker !== 'unreadable' || verdict === 'invalid',
+    );
     // The cast is safe: the details are JSON, but zod gives them another type.
     return (this.#endedEarly ? adjustForEarlyEnd(results) : results) as RunVerdict['checks'];
   }
@@ -247,10 +255,10 @@ function checkersFor(
     limits,
     supervisor,
     level,
-    measured = true,
+    includesMeasurements = true,
     linearizable,
-  }: Omit<JudgeOptions, 'reading'>,
-  long: LongOptions | undefined,
+  }: Omit<JudgeOptions, 'readOptions'>,
+  segmentation: LongHistoryOptions | undefined,
   onDecided: ((result: CheckResult) => void) | undefined,
 ): Record<string, Checker> {
   const assertions = sdkOutputs?.() ?? [];
@@ -273,10 +281,10 @@ function checkersFor(
                 logPattern,
                 logs,
                 timeout,
-                deadline: long ? undefined : (supervisor ?? limits)?.deadline,
+                deadline: segmentation ? undefined : (supervisor ?? limits)?.deadline,
                 spareMemory: supervisor?.spareMemory,
                 ...(check === 'transactions' && { onDecided }),
-                long,
+                segmentation,
                 ...(level && { level }),
                 startThreads: (threads, memory) => threadPool(PARTITION_WORKER, threads, memory),
               }),
@@ -288,9 +296,9 @@ function checkersFor(
     ...(goals && { goals: new GoalsChecker(goals) }),
     nodes: new Nodes({
       logs: wasCallRefused === true ? undefined : logs,
-      reported: checks.includes('log-pattern') ? new RegExp(logPattern ?? PANIC_PATTERN) : undefined,
+      reportedPattern: checks.includes('log-pattern') ? new RegExp(logPattern ?? PANIC_PATTERN) : undefined,
     }),
-    ...(measured && { availability: new Availability(), stats: new Stats() }),
+    ...(includesMeasurements && { availability: new Availability(), stats: new Stats() }),
   };
 }
 
@@ -298,6 +306,9 @@ function finalPhaseCheckers(isViolationExpected: boolean): {
   recovery: Recovery;
   unreadable: UnreadableKeysChecker;
 } {
-  const unreadable = new UnreadableKeysChecker();
-  return { recovery: new Recovery({ isViolationExpected, unreadable }), unreadable };
+  const unreadableKeysChecker = new UnreadableKeysChecker();
+  return {
+    recovery: new Recovery({ isViolationExpected, unreadableKeysChecker }),
+    unreadable: unreadableKeysChecker,
+  };
 }

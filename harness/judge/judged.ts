@@ -10,7 +10,7 @@ import { judge, type JudgeResult, type JudgeOptions, type Supervisor } from './j
 import { suggestRecheck, RECHECK_TIMEOUT_MS, type RecheckSuggestion } from './recheck.ts';
 
 export interface JudgedHistory {
-  readonly prepared: PreparedHistory;
+  readonly preparedHistory: PreparedHistory;
   readonly judged: JudgeResult;
   readonly explanation: Explanation | undefined;
   readonly otherChoice: RecheckSuggestion | undefined;
@@ -20,8 +20,8 @@ export interface JudgedHistory {
 export interface HistorySupervisor extends Omit<Supervisor, 'onPartial'> {
   /** `pending` names the checks that have no result yet. */
   onPartial(
-    prepared: PreparedHistory,
-    judged: Omit<JudgeResult, 'verdict'>,
+    preparedHistory: PreparedHistory,
+    judgeResult: Omit<JudgeResult, 'verdict'>,
     pending: readonly string[],
     explanation?: Explanation,
   ): void;
@@ -31,8 +31,8 @@ export interface HistorySupervisor extends Omit<Supervisor, 'onPartial'> {
  * Checks a history that `prepare` has interpreted. `checkRequest` must be the options passed to `prepare`. Throws
  * `HistoryFormatError` and `AmbiguousHistoryError`.
  */
-export async function judgePrepared(
-  prepared: PreparedHistory,
+export async function judgePreparedHistory(
+  preparedHistory: PreparedHistory,
   checkRequest: CheckRequest,
   progress: Progress,
   supervisor?: HistorySupervisor,
@@ -40,49 +40,49 @@ export async function judgePrepared(
   const supervised = (onPartial: Supervisor['onPartial']): Partial<JudgeOptions> =>
     supervisor === undefined ? {} : { limits: undefined, supervisor: { ...supervisor, onPartial } };
   const judgeOptions: JudgeOptions = {
-    ...prepared.judgeOptions(progress),
-    ...supervised((judged, pending) => supervisor?.onPartial(prepared, judged, pending)),
+    ...preparedHistory.judgeOptions(progress),
+    ...supervised((judgeResult, pending) => supervisor?.onPartial(preparedHistory, judgeResult, pending)),
   };
   const deadline = (supervisor ?? judgeOptions.limits)?.deadline;
   try {
-    const asked = await judge(prepared.history, judgeOptions);
+    const baseResult = await judge(preparedHistory.history, judgeOptions);
     // Add the `durability` check only if neither a plan nor `--checker` selects the checks.
     const isImplied = judgeOptions.require === undefined && checkRequest.checker === undefined;
-    const mayLoseAppends = isImplied && prepared.meaning.transactionsOn === 'lists';
-    if (mayLoseAppends) supervisor?.onPartial(prepared, asked, ['durability']);
-    const judged = mayLoseAppends
-      ? await withDurability(asked, prepared.history, judgeOptions.reading)
-      : asked;
-    if (judged.verdict === 'invalid') supervisor?.onPartial(prepared, judged, []);
+    const mayLoseAppends = isImplied && preparedHistory.meaning.transactionsOn === 'lists';
+    if (mayLoseAppends) supervisor?.onPartial(preparedHistory, baseResult, ['durability']);
+    const judgeResult = mayLoseAppends
+      ? await withDurability(baseResult, preparedHistory.history, judgeOptions.readOptions)
+      : baseResult;
+    if (judgeResult.verdict === 'invalid') supervisor?.onPartial(preparedHistory, judgeResult, []);
     const explanation = await explainFile(
-      prepared.history,
-      judged.checks as readonly CheckResult[],
-      judgeOptions.reading,
+      preparedHistory.history,
+      judgeResult.checks as readonly CheckResult[],
+      judgeOptions.readOptions,
     );
-    const other = await suggestRecheck(prepared.meaning, judged, async (userOptions) => {
-      supervisor?.onPartial(prepared, judged, [], explanation);
-      const again = {
+    const other = await suggestRecheck(preparedHistory.meaning, judgeResult, async (userOptions) => {
+      supervisor?.onPartial(preparedHistory, judgeResult, [], explanation);
+      const recheckRequest = {
         ...checkRequest,
         ...userOptions,
         timeout: timeLeft(Math.min(checkRequest.timeout, RECHECK_TIMEOUT_MS), deadline),
         isTimeoutDefault: false,
       };
-      const { linearizable, ...asked } = (
-        await prepare(prepared.history, again, false, progress)
+      const { linearizable, ...recheckOptions } = (
+        await prepare(preparedHistory.history, recheckRequest, false, progress)
       ).judgeOptions(progress);
-      const hinted = await judge(prepared.history, {
-        ...asked,
+      const hinted = await judge(preparedHistory.history, {
+        ...recheckOptions,
         ...supervised(() => {}),
         linearizable: { ...linearizable, explain: false },
       });
       return hinted.verdict;
     });
-    return { prepared, judged, explanation, otherChoice: other };
+    return { preparedHistory, judged: judgeResult, explanation, otherChoice: other };
   } catch (error) {
     // The sampled start may not represent the rest, so retry with an interpretation of the whole history.
-    if (!(error instanceof HistoryFormatError) || prepared.isBasedOnAllOps) throw error;
-    return judgePrepared(
-      await prepare(prepared.history, checkRequest, true, progress),
+    if (!(error instanceof HistoryFormatError) || preparedHistory.isBasedOnAllOps) throw error;
+    return judgePreparedHistory(
+      await prepare(preparedHistory.history, checkRequest, true, progress),
       checkRequest,
       progress,
       supervisor,

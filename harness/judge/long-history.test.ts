@@ -26,7 +26,7 @@ const trafficOptions = {
   operations: 3000,
   clients: 5,
   keys: 2,
-  unknown: 0.01,
+  unknownOutcomeFraction: 0.01,
   weights: { get: 2, put: 1 },
 };
 const validHistory = [...simulate({ ...trafficOptions, values: 'unique' })];
@@ -45,8 +45,8 @@ test.each([
   const file = join(folder, 'history.jsonl');
   writeHistory(file, history);
   const expected = await explainFile(file, (await judge(file, judgeOptions)).checks as CheckResult[]);
-  const { reread, timeLimit } = new LongHistory(file, {}, Infinity, false);
-  const judgement = new RunningCheck(judgeOptions, { reread, timeLimit, size: 100 });
+  const { rereadHistory, timeLimit } = new LongHistory(file, {}, Infinity, false);
+  const judgement = new RunningCheck(judgeOptions, { rereadHistory, timeLimit, size: 100 });
   for (const op of history) judgement.push(op);
   const checks = (await judgement.finish()).checks as CheckResult[];
   const excerpt = Excerpt.forChecks(checks, 20)!;

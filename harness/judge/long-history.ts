@@ -2,7 +2,7 @@
 import { statSync } from 'node:fs';
 import type { Model } from 'porcupine-ts';
 import type { CheckerName } from '../../checkers/catalogue.ts';
-import type { LongOptions } from '../../checkers/linearizable/long/long-linearizable.ts';
+import type { LongHistoryOptions } from '../../checkers/linearizable/long/long-linearizable.ts';
 import { SEGMENTED_MODELS } from '../../checkers/linearizable/long/supported.ts';
 import { isUserModel } from '../../checkers/user-model/user-model.ts';
 import { LONG_HISTORY_BYTES } from '../../history/long.ts';
@@ -25,7 +25,7 @@ export function looksLong(file: string): boolean {
 }
 
 /** Reads a long history in one or more passes, which share one time limit. */
-export class LongHistory implements LongOptions {
+export class LongHistory implements LongHistoryOptions {
   readonly #file: string;
   readonly #readOptions: TranslatedReadOptions;
   readonly #timeout: number;
@@ -37,13 +37,13 @@ export class LongHistory implements LongOptions {
   /** If `grows` is set, `timeout` is granted anew for every `LONG_HISTORY_BYTES` that are read. */
   constructor(
     file: string,
-    reading: TranslatedReadOptions,
+    readOptions: TranslatedReadOptions,
     timeout: number,
     grows: boolean,
     deadline?: number,
   ) {
     this.#file = file;
-    this.#readOptions = reading;
+    this.#readOptions = readOptions;
     this.#timeout = timeout;
     this.#shouldScaleTimeout = grows;
     this.#start = deadline === undefined ? performance.now() : deadline - timeout;
@@ -58,7 +58,7 @@ export class LongHistory implements LongOptions {
     return this.timeLeft() === 0;
   }
 
-  readonly reread = (
+  readonly rereadHistory = (
     push: (op: Op) => void,
     isDone: () => boolean,
     listeners: Pick<TranslatedReadOptions, 'onTorn' | 'onChange'> = {},

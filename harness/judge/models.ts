@@ -41,10 +41,11 @@ export const MODELS: { readonly [name: string]: ArgumentTypes } = {
 export function modelsFor(functions: readonly string[]): readonly string[] {
   const having = (
     names: readonly string[],
-    has: (known: readonly string[], f: string) => boolean,
+    has: (knownFunctions: readonly string[], f: string) => boolean,
   ): readonly string[] => names.filter((name) => functions.every((f) => has(Object.keys(MODELS[name]!), f)));
-  const byName = (known: readonly string[], f: string): boolean => known.includes(f);
-  const byWord = (known: readonly string[], f: string): boolean => matchingFunction(f, known) !== undefined;
+  const byName = (knownFunctions: readonly string[], f: string): boolean => knownFunctions.includes(f);
+  const byWord = (knownFunctions: readonly string[], f: string): boolean =>
+    matchingFunction(f, knownFunctions) !== undefined;
   for (const has of [byName, byWord]) {
     const [common] = having(Object.keys(COMMON_MODELS), has);
     if (common !== undefined) return [common];
@@ -72,14 +73,14 @@ export function startsWithValue(name: string | undefined): boolean {
 
 /** Returns a function that takes the ops of a history in order and reports any that the model cannot interpret. */
 export function unsupportedOpDetector(name: string): (op: Op) => string | undefined {
-  const known = new Map(Object.entries(MODELS[name]!));
-  const argumentOf = new FunctionNameMap((f) => known.get(f));
+  const argumentTypes = new Map(Object.entries(MODELS[name]!));
+  const argumentOf = new FunctionNameMap((f) => argumentTypes.get(f));
   const probe = Object.hasOwn(COMMON_MODELS, name) || name === 'cas-register' ? undefined : modelProbe(name);
   return (op) => {
     if (!isClientOp(op)) return undefined;
     const argument = argumentOf.getOrCreate(op.f);
     if (argument === undefined) {
-      const names = [...known.keys()];
+      const names = [...argumentTypes.keys()];
       return `expected a function of the model ${name} (${names.join(', ')}), but found ${op.f}; to map it to one of them, use --map ${names[0]}=${shellWord(op.f)}`;
     }
     if (argument === 'any') return probe?.(op);

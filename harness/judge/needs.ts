@@ -111,10 +111,10 @@ export function tooLongToShrink(
   return `shrinking holds the run's ${count(operations)} operations in about ${formatBytes(needed)} of memory, but Node's heap has ${formatBytes(heap)}; set NODE_OPTIONS=--max-old-space-size=${Math.ceil(needed / 2 ** 20)}, or find a shorter failing run with faultline explore`;
 }
 
-/** Returns the disk space and memory available to a run under the folder `out`, which need not exist yet. */
-export function availableResourcesAt(out: string): () => AvailableResources {
+/** Returns the disk space and memory available to a run under the folder `resultsFolder`, which need not exist yet. */
+export function availableResourcesAt(resultsFolder: string): () => AvailableResources {
   return () => {
-    let folder = resolve(out);
+    let folder = resolve(resultsFolder);
     while (!existsSync(folder)) folder = dirname(folder);
     const { bavail, bsize } = statfsSync(folder);
     return {

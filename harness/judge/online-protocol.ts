@@ -26,7 +26,7 @@ export type { FoundViolation as SeenViolation } from '../../checkers/linearizabl
 export type { OnlineProgress as OnlineThreadProgress } from '../../checkers/linearizable/online.ts';
 
 export interface OnlineThreadApi {
-  readonly events: { grown(appended: AppendedRange): void };
+  readonly events: { grown(appendedRange: AppendedRange): void };
 }
 
 export interface OnlineThreadOwner {

@@ -132,7 +132,7 @@ test('the online checker reports its progress and explains a violation on reques
         onViolation: () => {},
         onLost: (reason) => reject(new Error(reason)),
         onFailure: reject,
-        onProgress: (told) => progress.push(told),
+        onProgress: (update) => progress.push(update),
         onExplained: resolve,
       },
     );

@@ -35,7 +35,7 @@ export interface OnlineThreadListener {
 export class OnlineThread {
   readonly #worker: Worker;
   readonly #peer: Peer<OnlineThreadApi>;
-  #closed = false;
+  #isClosed = false;
 
   constructor(
     options: OnlineThreadOptions,
@@ -54,19 +54,19 @@ export class OnlineThread {
       },
     });
     this.#worker.on('error', (error: NodeJS.ErrnoException) => {
-      if (this.#closed) return;
-      this.#closed = true;
+      if (this.#isClosed) return;
+      this.#isClosed = true;
       if (error.code === 'ERR_WORKER_OUT_OF_MEMORY') onLost(error.message);
       else onFailure(error);
     });
   }
 
-  onAppended(appended: AppendedRange): void {
-    void this.#peer.emit('grown', appended);
+  onAppended(appendedRange: AppendedRange): void {
+    void this.#peer.emit('grown', appendedRange);
   }
 
   async close(): Promise<void> {
-    this.#closed = true;
+    this.#isClosed = true;
     this.#peer.close(new Error('the online check has ended'));
     await this.#worker.terminate();
   }

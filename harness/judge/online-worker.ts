@@ -7,7 +7,7 @@ import type { Op } from '../../history/op.ts';
 import { loadSystem } from '../hosts/system.ts';
 import { workloadNamed } from '../plan/workload-named.ts';
 import { connect } from '../rpc.ts';
-import { explainSoFar } from './explain-so-far.ts';
+import { explainOnlineViolation } from './explain-so-far.ts';
 import type {
   SeenViolation,
   OnlineThreadApi,
@@ -36,9 +36,9 @@ const history = new AppendedLines(file);
 let hasViolation = false;
 let lastReportTime = -Infinity;
 
-const onAppended = (appended: AppendedRange): void => {
+const onAppended = (appendedRange: AppendedRange): void => {
   if (hasViolation) return;
-  for (const line of history.read(appended)) {
+  for (const line of history.read(appendedRange)) {
     // This process wrote the line in full, so it needs no validation.
     const violation = checker.push(JSON.parse(line) as Op);
     if (violation === undefined) continue;
@@ -59,6 +59,6 @@ async function explainOnRequest(violation: SeenViolation): Promise<void> {
   // violation after the run.
   if (violation.explanation === undefined && !existsSync(file)) return;
   const explanation =
-    violation.explanation ?? (await explainSoFar(file, violation, { model, system, leaderRole }));
+    violation.explanation ?? (await explainOnlineViolation(file, violation, { model, system, leaderRole }));
   if (explanation !== undefined) void runnerPeer.emit('explained', explanation);
 }

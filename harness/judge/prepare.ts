@@ -52,47 +52,58 @@ export interface PreparedHistory {
 /** The minimum number of client ops sampled to interpret a history. */
 const MIN_SAMPLED_OPS = 1000;
 
-/** Samples the start of the history. With `whole`, reads and validates all of it. */
+/** Samples the start of the history. With `readsWholeHistory`, reads and validates all of it. */
 export async function prepare(
   path: string,
   checkRequest: CheckRequest,
-  whole: boolean,
+  readsWholeHistory: boolean,
   progress: Progress,
 ): Promise<PreparedHistory> {
   const history = resolveHistoryPath(path);
   const plan = await readRunFolderPlan(history, checkRequest);
-  const found = await interpretFile(history, plan, checkRequest, whole, progress);
-  const { format, meaning } = found;
-  const invariants = meaning.checks.includes('invariants') ? await invariantsOf(history, plan) : undefined;
-  const about = historyJudgeOptions(meaning, plan, checkRequest.timeout, checkRequest.ownModel, invariants);
+  const found = await interpretFile(history, plan, checkRequest, readsWholeHistory, progress);
+  const { format, interpretation } = found;
+  const invariants = interpretation.checks.includes('invariants')
+    ? await invariantsOf(history, plan)
+    : undefined;
+  const baseOptions = historyJudgeOptions(
+    interpretation,
+    plan,
+    checkRequest.timeout,
+    checkRequest.ownModel,
+    invariants,
+  );
   const needsModule =
-    meaning.model?.from === 'plan' || (meaning.model === undefined && meaning.checks.includes('workload'));
-  const module = meaning.model?.value ?? plan?.workload.name;
-  const asked =
-    needsModule && module !== undefined ? await withoutModuleChecks(about, history, module) : about;
-  if (whole) await readTranslatedOps(history, () => {}, asked.reading);
+    interpretation.model?.from === 'plan' ||
+    (interpretation.model === undefined && interpretation.checks.includes('workload'));
+  const module = interpretation.model?.value ?? plan?.workload.name;
+  const judgeOptions =
+    needsModule && module !== undefined
+      ? await withoutModuleChecks(baseOptions, history, module)
+      : baseOptions;
+  if (readsWholeHistory) await readTranslatedOps(history, () => {}, judgeOptions.readOptions);
   const { memory, witness, algorithm } = checkRequest;
   const room = new HeapMonitor();
   return {
     history,
-    meaning,
-    model: meaning.model?.value ?? 'register',
-    initial: meaning.initial.value,
-    about: `${FORMATS[format]}, ${describeInterpretation(meaning)}`,
+    meaning: interpretation,
+    model: interpretation.model?.value ?? 'register',
+    initial: interpretation.initial.value,
+    about: `${FORMATS[format]}, ${describeInterpretation(interpretation)}`,
     isBasedOnAllOps: found.isBasedOnAllOps,
     judgeOptions: (progress) => ({
-      ...asked,
+      ...judgeOptions,
       isTimeoutDefault: checkRequest.isTimeoutDefault === true,
-      limits: limitsOf(checkRequest, meaning),
+      limits: limitsOf(checkRequest, interpretation),
       linearizable: {
-        ...asked.linearizable,
+        ...judgeOptions.linearizable,
         memory,
         witness: witness !== undefined,
         ...(algorithm !== undefined && { algorithm }),
-        onProgress: (decided, keys) => progress.checked(history, decided, keys),
+        onProgress: (decided, keys) => progress.reportDecidedKeys(history, decided, keys),
       },
-      reading: {
-        ...asked.reading,
+      readOptions: {
+        ...judgeOptions.readOptions,
         onProgress: (bytes) => {
           progress.read(history, bytes);
           room.check(history, bytes);
@@ -117,7 +128,7 @@ export function limitsOf(
 
 interface InterpretedFile {
   readonly format: FormatName;
-  readonly meaning: Interpretation;
+  readonly interpretation: Interpretation;
   readonly isBasedOnAllOps: boolean;
 }
 
@@ -126,21 +137,26 @@ async function interpretFile(
   history: string,
   plan: Plan | undefined,
   checkRequest: CheckRequest,
-  whole: boolean,
+  readsWholeHistory: boolean,
   progress: Progress,
 ): Promise<InterpretedFile> {
-  const { format, profile, isWhole } = await profileHistory(history, checkRequest, whole, progress);
-  const isEnough = isWhole || plan !== undefined || hasResults(profile);
+  const { format, profile, coversWholeHistory } = await profileHistory(
+    history,
+    checkRequest,
+    readsWholeHistory,
+    progress,
+  );
+  const isEnough = coversWholeHistory || plan !== undefined || hasResults(profile);
   try {
     if (isEnough)
       return {
         format,
-        isBasedOnAllOps: isWhole,
-        meaning: interpretationOf(profile, format, plan, checkRequest),
+        isBasedOnAllOps: coversWholeHistory,
+        interpretation: interpretationOf(profile, format, plan, checkRequest),
       };
   } catch (error) {
     if (!(error instanceof AmbiguousHistoryError)) throw error;
-    if (isWhole) throw new AmbiguousHistoryError(`${history}: ${error.message}`);
+    if (coversWholeHistory) throw new AmbiguousHistoryError(`${history}: ${error.message}`);
   }
   return interpretFile(history, plan, checkRequest, true, progress);
 }
@@ -152,22 +168,26 @@ function hasResults({ functions }: HistoryProfile): boolean {
 async function profileHistory(
   history: string,
   { key, map }: CheckRequest,
-  whole: boolean,
+  readsWholeHistory: boolean,
   progress: Progress,
-): Promise<{ readonly format: FormatName; readonly profile: HistoryProfile; readonly isWhole: boolean }> {
+): Promise<{
+  readonly format: FormatName;
+  readonly profile: HistoryProfile;
+  readonly coversWholeHistory: boolean;
+}> {
   const surveyor = new HistoryProfiler();
-  let isWhole = true;
+  let coversWholeHistory = true;
   const format = await readOps(history, (op) => surveyor.push(op), {
     ...(key !== undefined && key !== 'value' && { key: keySourceOf(key) }),
     aliases: map,
     onProgress: (bytes) => {
       progress.read(history, bytes);
-      if (whole || surveyor.ops < MIN_SAMPLED_OPS) return undefined;
-      isWhole = false;
+      if (readsWholeHistory || surveyor.ops < MIN_SAMPLED_OPS) return undefined;
+      coversWholeHistory = false;
       return 'stop';
     },
   });
-  return { format, profile: surveyor.finish(), isWhole };
+  return { format, profile: surveyor.finish(), coversWholeHistory };
 }
 
 /** Imported lazily: most histories have no plan, and loading the plan code would slow down small checks. */
@@ -175,14 +195,17 @@ const recordedPlan = () => import('./recorded-plan.ts');
 
 /** Skips the checks that need the model of a user's workload module, which is not loaded. */
 async function withoutModuleChecks<T extends JudgeOptions>(
-  asked: T,
+  judgeOptions: T,
   history: string,
   workload: string,
 ): Promise<T> {
   const { isSystemPath, whyNotCheckedAgain } = await recordedPlan();
   const folder = findRunFolder(history);
-  if (!isSystemPath(workload) || folder === undefined) return asked;
-  return { ...asked, workload: { missing: (check) => whyNotCheckedAgain(check, workload, folder.verdict) } };
+  if (!isSystemPath(workload) || folder === undefined) return judgeOptions;
+  return {
+    ...judgeOptions,
+    workload: { missing: (check) => whyNotCheckedAgain(check, workload, folder.verdict) },
+  };
 }
 
 async function invariantsOf(history: string, plan: Plan | undefined): Promise<SystemInvariants> {

@@ -48,15 +48,15 @@ function planOf(system: object, rest?: object): Plan {
 /** A node's response, a line that it prints, or `restart`. Steps are 250 ms apart. */
 type Step = readonly [node: string, event: object | string];
 
-const polledStep = (node: string, role: string, term: number, commit = 1, more: object = {}): Step => [
+const polledStep = (node: string, role: string, term: number, commit = 1, overrides: object = {}): Step => [
   node,
-  { role, term, commit, ...more },
+  { role, term, commit, ...overrides },
 ];
 const printedStep = (...args: Parameters<typeof polledStep>): Step => [
   args[0],
   `STATUS ${JSON.stringify(polledStep(...args)[1])}`,
 ];
-const twice = (step: Step): Step[] => [step, step];
+const repeatTwice = (step: Step): Step[] => [step, step];
 
 async function checkInvariants(system: object, steps: readonly Step[]): Promise<CheckResult> {
   const plan = planOf(system);
@@ -84,7 +84,7 @@ async function checkInvariants(system: object, steps: readonly Step[]): Promise<
       leaderRole: 'leader',
       plainRole: 'up',
       nodeAt: () => undefined,
-      kept: pathsRead(invariants),
+      factPaths: pathsRead(invariants),
     };
     if (event === 'restart') incarnations.set(node, incarnation + 1);
     else if (typeof event === 'object')
@@ -105,10 +105,16 @@ describe('the consensus invariants', () => {
   const lines = { status: PRINTED_STATUS };
   const entries = { status: { ...PRINTED_STATUS, commitTerm: 'of', commitHash: 'hash' } };
   const kinds = { status: POLLED_STATUS, kinds: { a: { nodes: 1 }, b: { nodes: 1 } } };
-  const twoLeaders = [...twice(polledStep('n1', 'leader', 2)), ...twice(polledStep('n2', 'leader', 2))];
-  const ofKinds = [...twice(polledStep('a1', 'leader', 2)), ...twice(polledStep('b1', 'leader', 2))];
+  const twoLeaders = [
+    ...repeatTwice(polledStep('n1', 'leader', 2)),
+    ...repeatTwice(polledStep('n2', 'leader', 2)),
+  ];
+  const ofKinds = [
+    ...repeatTwice(polledStep('a1', 'leader', 2)),
+    ...repeatTwice(polledStep('b1', 'leader', 2)),
+  ];
   const lagging = (commit: (step: number) => number): Step[] => [
-    ...twice(polledStep('n1', 'leader', 2)),
+    ...repeatTwice(polledStep('n1', 'leader', 2)),
     polledStep('n2', 'follower', 2),
     ...Array.from({ length: 12 }, (_, step) => polledStep('n2', 'leader', 2, commit(step))),
   ];
@@ -118,8 +124,8 @@ describe('the consensus invariants', () => {
       'a deposed leader that has not noticed',
       polled,
       [
-        ...twice(polledStep('n1', 'leader', 2)),
-        ...twice(polledStep('n2', 'leader', 3)),
+        ...repeatTwice(polledStep('n1', 'leader', 2)),
+        ...repeatTwice(polledStep('n2', 'leader', 3)),
         polledStep('n1', 'leader', 2),
       ],
     ],
@@ -127,9 +133,9 @@ describe('the consensus invariants', () => {
       'a response with the old role and the new term',
       polled,
       [
-        ...twice(polledStep('n1', 'leader', 2)),
+        ...repeatTwice(polledStep('n1', 'leader', 2)),
         polledStep('n1', 'leader', 3),
-        ...twice(polledStep('n2', 'leader', 3)),
+        ...repeatTwice(polledStep('n2', 'leader', 3)),
       ],
     ],
     ['a new leader that reports the term of its last applied entry', polled, lagging(() => 1)],
@@ -288,7 +294,7 @@ describe('the consensus invariants', () => {
 
   test('a violated consensus invariant is explained by the two observations', async () => {
     const result = await checkInvariants({ status: { ...POLLED_STATUS, ...PRINTED_STATUS } }, [
-      ...twice(polledStep('n1', 'leader', 2)),
+      ...repeatTwice(polledStep('n1', 'leader', 2)),
       printedStep('n2', 'leader', 2),
     ]);
     expect(new CheckExplainer(result).finish().sentences).toEqual([
@@ -309,7 +315,7 @@ describe('the consensus invariants', () => {
       const explainer = new CheckExplainer(
         await checkInvariants(lines, [
           printedStep('n1', 'leader', 2),
-          ...twice(['n3', 'another line']),
+          ...repeatTwice(['n3', 'another line']),
           printedStep('n2', 'leader', 2),
         ]),
       );
@@ -398,7 +404,7 @@ describe('a declared rule', () => {
       planOf(withRule({ module: './absent.mjs' })),
       (module) => `without ${module}`,
     );
-    expect(loaded?.missing).toBe('without ./absent.mjs');
+    expect(loaded?.loadProblem).toBe('without ./absent.mjs');
   });
 
   test('a declared status invariant is preserved in the plan of a run folder', () => {

@@ -31,7 +31,7 @@ export async function programInvariants(
   if (fields === undefined || fields.protocol !== undefined) return undefined;
   const groups = new ReplicaGroups(plan, fields);
   if (!described && unloaded !== undefined && isUserModule(system))
-    return { system, invariants: [], missing: unloaded(system) };
+    return { system, invariants: [], loadProblem: unloaded(system) };
   const { leaderRole, invariants: builtIn = [] } = described
     ? { leaderRole: described.leader ?? 'leader', invariants: [] }
     : await loadSystem(system);
@@ -40,30 +40,31 @@ export async function programInvariants(
       () =>
         new PerGroupInvariant({
           name,
-          make: () => CONSENSUS_RULES[name](leaderRole),
-          groupOf: (observation) => groups.of(observation, name),
+          createRule: () => CONSENSUS_RULES[name](leaderRole),
+          groupOf: (observation) => groups.groupOf(observation, name),
           isDefault: fields.invariants?.[name] !== true,
         }),
   );
-  const declared: MakeInvariant[] = [];
-  let missing: string | undefined;
+  const declaredInvariants: MakeInvariant[] = [];
+  let loadProblem: string | undefined;
   for (const [name, rule] of declaredRules(fields.invariants)) {
     const { module } = rule;
     if (module !== undefined && unloaded !== undefined && isUserModule(module)) {
-      missing = unloaded(module);
+      loadProblem = unloaded(module);
       continue;
     }
-    const make =
+    const createRule =
       module === undefined ? () => fieldRule(rule) : await ruleInModule(name, module, fields.folder);
-    declared.push(
-      () => new PerGroupInvariant({ name, make, groupOf: (one) => groups.of(one), isDefault: false }),
+    declaredInvariants.push(
+      () =>
+        new PerGroupInvariant({ name, createRule, groupOf: (one) => groups.groupOf(one), isDefault: false }),
     );
   }
   return {
     system,
-    invariants: [...builtIn, ...consensus, ...declared],
+    invariants: [...builtIn, ...consensus, ...declaredInvariants],
     warnings: groups.warnings(),
-    ...(missing !== undefined && { missing }),
+    ...(loadProblem !== undefined && { loadProblem }),
   };
 }
 
@@ -102,12 +103,15 @@ class ReplicaGroups {
   }
 
   /** Returns undefined if `invariant` does not apply to the node, or if its status lacks the group. */
-  of({ node, status }: Observation, invariant?: ConsensusName): string | undefined {
-    const known = this.#nodes.get(node);
-    if (known === undefined || (invariant && !invariantApplies(invariant, known.status, this.#fields)))
+  groupOf({ node, status }: Observation, invariant?: ConsensusName): string | undefined {
+    const nodeEntry = this.#nodes.get(node);
+    if (
+      nodeEntry === undefined ||
+      (invariant && !invariantApplies(invariant, nodeEntry.status, this.#fields))
+    )
       return undefined;
-    if (!known.isNamed) return known.group;
-    return status.group === undefined ? undefined : `${known.group} ${status.group}`;
+    if (!nodeEntry.isNamed) return nodeEntry.group;
+    return status.group === undefined ? undefined : `${nodeEntry.group} ${status.group}`;
   }
 
   warnings(): readonly string[] {

@@ -21,7 +21,7 @@ export interface RecheckSuggestion {
 interface RecheckChoice {
   readonly checkRequest: Partial<UserOptions>;
   readonly option: string;
-  readonly why: string;
+  readonly reason: string;
 }
 
 /** The time limit in ms for a recheck that only produces a hint. */
@@ -29,7 +29,7 @@ export const RECHECK_TIMEOUT_MS = 10_000;
 
 /** `judgeWith` rechecks the history with additional options, within `RECHECK_TIMEOUT_MS`. */
 export async function suggestRecheck(
-  meaning: Interpretation,
+  interpretation: Interpretation,
   { verdict, checks }: Pick<JudgeResult, 'verdict' | 'checks'>,
   judgeWith: (checkRequest: Partial<UserOptions>) => Promise<Verdict>,
 ): Promise<RecheckSuggestion | undefined> {
@@ -40,13 +40,13 @@ export async function suggestRecheck(
   const counterexample = details?.keys[0]?.counterexample;
   const choices =
     verdict === 'valid'
-      ? recheckForValid(meaning)
+      ? recheckForValid(interpretation)
       : counterexample
-        ? recheckForInvalid(meaning, counterexample)
+        ? recheckForInvalid(interpretation, counterexample)
         : [];
-  for (const { checkRequest, option, why } of choices) {
+  for (const { checkRequest, option, reason } of choices) {
     const other = await judgeWith(checkRequest);
-    if (other !== verdict && other !== 'unknown') return { option, verdict: other, why };
+    if (other !== verdict && other !== 'unknown') return { option, verdict: other, why: reason };
   }
   return undefined;
 }
@@ -58,7 +58,7 @@ function recheckForValid({ nilReads }: Interpretation): readonly RecheckChoice[]
     {
       checkRequest: { nilReads: 'initial' },
       option: '--nil-reads initial',
-      why: 'some reads of nil fit only if their results are ignored',
+      reason: 'some reads of nil fit only if their results are ignored',
     },
   ];
 }
@@ -69,37 +69,41 @@ function recheckForInvalid(
 ): readonly RecheckChoice[] {
   // In a run of Faultline, an option that makes the history valid only hides the violation.
   if (isFaultlineRun) return [];
-  const known = operations.filter(({ outcome }) => outcome === 'known');
+  const knownOperations = operations.filter(({ outcome }) => outcome === 'known');
   const choices: RecheckChoice[] = [];
   const last = operations.find(({ invoke }) => invoke === blocked);
-  const held = last === undefined ? undefined : observedValue(last);
-  const isWritten = known.some(
-    ({ f, value }) => f !== 'read' && f !== 'get' && isSameValue(valueWrittenBy(f, value), held),
+  const readValue = last === undefined ? undefined : observedValue(last);
+  const isWritten = knownOperations.some(
+    ({ f, value }) => f !== 'read' && f !== 'get' && isSameValue(valueWrittenBy(f, value), readValue),
   );
   const canStart = model !== undefined && ['register', 'cas-register', 'kv'].includes(model.value);
-  if (canStart && initial.from === 'default' && held !== undefined && held !== null && !isWritten) {
+  if (canStart && initial.from === 'default' && readValue !== undefined && readValue !== null && !isWritten) {
     choices.push({
-      checkRequest: { init: held },
-      option: `--init ${shellWord(formatValue(held))}`,
-      why: `use it only if the object held ${formatValue(held)} before the first operation`,
+      checkRequest: { init: readValue },
+      option: `--init ${shellWord(formatValue(readValue))}`,
+      reason: `use it only if the object held ${formatValue(readValue)} before the first operation`,
     });
   }
   if (
     mayNilBeUnknown &&
     nilReads.value === 'initial' &&
-    known.some(({ f, result }) => (f === 'read' || f === 'get') && result === null)
+    knownOperations.some(({ f, result }) => (f === 'read' || f === 'get') && result === null)
   ) {
     choices.push({
       checkRequest: { nilReads: 'unknown' },
       option: '--nil-reads unknown',
-      why: 'use it only if the client recorded failed reads as nil, as Knossos allows; otherwise the violation is real',
+      reason:
+        'use it only if the client recorded failed reads as nil, as Knossos allows; otherwise the violation is real',
     });
   }
-  if (failedCas.value === 'observed' && known.some(({ f, result }) => f === 'cas' && result === false)) {
+  if (
+    failedCas.value === 'observed' &&
+    knownOperations.some(({ f, result }) => f === 'cas' && result === false)
+  ) {
     choices.push({
       checkRequest: { failedCas: 'dropped' },
       option: '--failed-cas dropped',
-      why: 'use it only if a cas can fail without having found another value',
+      reason: 'use it only if a cas can fail without having found another value',
     });
   }
   return choices;

@@ -31,7 +31,7 @@ export async function loadRecordedInvariants(plan: Plan, verdictFile: string): P
   return {
     system: systemDisplayPath(name),
     invariants: [],
-    missing: whyNotCheckedAgain('invariants', name, verdictFile),
+    loadProblem: whyNotCheckedAgain('invariants', name, verdictFile),
   };
 }
 
@@ -39,8 +39,10 @@ export async function loadRecordedInvariants(plan: Plan, verdictFile: string): P
 export function whyNotCheckedAgain(check: string, name: string, verdictFile: string): string {
   const read = readVerdict(verdictFile);
   const found = 'verdict' in read ? read.verdict.checks.find(({ checker }) => checker === check) : undefined;
-  const what = check === 'invariants' ? 'them' : 'it';
-  const told =
-    found === undefined ? `has no verdict on ${what}` : `found ${what} ${found.verdict}: ${found.summary}`;
-  return `not checked again, because the plan’s module ${systemDisplayPath(name)} was not loaded; the run ${told}`;
+  const pronoun = check === 'invariants' ? 'them' : 'it';
+  const verdictText =
+    found === undefined
+      ? `has no verdict on ${pronoun}`
+      : `found ${pronoun} ${found.verdict}: ${found.summary}`;
+  return `not checked again, because the plan’s module ${systemDisplayPath(name)} was not loaded; the run ${verdictText}`;
 }

@@ -23,7 +23,7 @@ const FORMATS_WITH_OPERATIONS: readonly FormatName[] = ['jsonl', 'json', 'csv'];
 
 /** Throws `AmbiguousHistoryError` if the user gave an option that no selected check uses. */
 export function refuseUnusedOptions(
-  meaning: Interpretation,
+  interpretation: Interpretation,
   userOptions: UserOptions & SearchOptions,
   {
     profile,
@@ -31,19 +31,19 @@ export function refuseUnusedOptions(
     hasPlan,
   }: { readonly profile: HistoryProfile; readonly format: FormatName; readonly hasPlan: boolean },
 ): void {
-  const { checks } = meaning;
-  const name = meaning.model?.value;
+  const { checks } = interpretation;
+  const name = interpretation.model?.value;
   const model = name === undefined || Object.hasOwn(models, name) ? name : workloads[name]?.model?.name;
   const subject = name === undefined ? `the check ${checks.join(', ')}` : `the model ${name}`;
-  const refuse = (option: string, why: string): never => {
-    throw new AmbiguousHistoryError(`${option} has no effect here: ${why}`);
+  const refuse = (option: string, reason: string): never => {
+    throw new AmbiguousHistoryError(`${option} has no effect here: ${reason}`);
   };
   const isTransactional = checks.includes('transactions');
   if (name === undefined && userOptions.model !== undefined)
     refuse('--model', `${subject} uses no model; only linearizable and sequential do`);
   if (name === undefined && userOptions.workload !== undefined) {
-    const own = workloads[userOptions.workload]?.checks ?? [];
-    if (!checks.some((check) => own.includes(check)))
+    const workloadChecks = workloads[userOptions.workload]?.checks ?? [];
+    if (!checks.some((check) => workloadChecks.includes(check)))
       refuse('--workload', `${subject} is not one of its checks`);
   }
   if (userOptions.level !== undefined && !isTransactional)
@@ -73,12 +73,12 @@ export function refuseUnusedOptions(
   }
   if (userOptions.map !== undefined) {
     if (hasPlan) refuse('--map', "a run's history already has the function names of its plan");
-    const outcome = [...userOptions.map.values()].find((ours) => OUTCOME_ALIASES.has(ours));
+    const outcome = [...userOptions.map.values()].find((canonicalName) => OUTCOME_ALIASES.has(canonicalName));
     if (outcome !== undefined && !FORMATS_WITH_OPERATIONS.includes(format))
       refuse(`--map ${outcome}=…`, 'it applies to records with a start and an end');
   }
   const unkeyed = checks.find((check) => KEYLESS_CHECKS.includes(check));
-  if (unkeyed !== undefined && !hasPlan && meaning.hasKeys && userOptions.key !== 'none') {
+  if (unkeyed !== undefined && !hasPlan && interpretation.hasKeys && userOptions.key !== 'none') {
     const other = unkeyed === 'everywhere' ? 'set-full' : 'counter';
     throw new AmbiguousHistoryError(
       `the check ${unkeyed} is for a single object, but this history has keys; use --checker ${other}`,

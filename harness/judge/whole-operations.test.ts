@@ -45,12 +45,12 @@ describe('the outcome of a write', () => {
     ['message', '', 'connection reset by peer'],
   ])(
     "a history table's column %s with the ambiguous values %s and %s is rejected, naming the column",
-    async (column, good, second) => {
+    async (column, successValue, second) => {
       const history = csvHistory(
         `f,value,${column}`,
-        `write,1,${good}`,
+        `write,1,${successValue}`,
         `write,2,${second}`,
-        `read,1,${good}`,
+        `read,1,${successValue}`,
       );
       expect(await checkText(history)).toMatch(new RegExp(`^refused.*field ${column}`));
     },
@@ -86,9 +86,14 @@ describe('the outcome of a write', () => {
     ['message', '', 'connection reset by peer', 'info', 'info=message'],
   ])(
     "in a history table's column %s, after the value %s, the value %s is read as the outcome %s",
-    async (column, good, second, outcome, map) => {
+    async (column, successValue, second, outcome, map) => {
       const history = (read: number): string =>
-        csvHistory(`f,value,${column}`, `write,1,${good}`, `write,2,${second}`, `read,${read},${good}`);
+        csvHistory(
+          `f,value,${column}`,
+          `write,1,${successValue}`,
+          `write,2,${second}`,
+          `read,${read},${successValue}`,
+        );
       expect(await verdictsOf(history, map === undefined ? {} : { map })).toBe(EXPECTED_VERDICTS[outcome]);
     },
   );
@@ -104,9 +109,13 @@ describe('the outcome of a write', () => {
     [{}, { Timeout: true }, 'info'],
   ])(
     'after the Porcupine output %j, the output %j is read as the outcome %s',
-    async (good, second, outcome) => {
+    async (successValue, second, outcome) => {
       const history = (read: number): string =>
-        porcupineHistory([put('1'), good], [put('2'), second], [GET, { ...good, Value: String(read) }]);
+        porcupineHistory(
+          [put('1'), successValue],
+          [put('2'), second],
+          [GET, { ...successValue, Value: String(read) }],
+        );
       expect(await verdictsOf(history)).toBe(EXPECTED_VERDICTS[outcome]);
     },
   );

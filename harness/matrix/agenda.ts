@@ -44,10 +44,10 @@ export function listMatrixTargets(plans: string, catalogue: Catalogue): MatrixTa
   );
   const aims = Object.entries(catalogue.systems).flatMap(([system, { bugs }]) =>
     Object.keys(bugs).map((bug): BugTarget => {
-      const own = bugPlan(system, bug, plans);
-      const plan = own === undefined ? undefined : readPlanFile(own, catalogue);
-      const swarm = plan?.explore ? own : swarmFor(system, bug, explored, plans);
-      return { system, bug, ownPlan: own, swarmPlan: swarm, host: plan?.host };
+      const ownPlan = bugPlan(system, bug, plans);
+      const plan = ownPlan === undefined ? undefined : readPlanFile(ownPlan, catalogue);
+      const swarm = plan?.explore ? ownPlan : swarmFor(system, bug, explored, plans);
+      return { system, bug, ownPlan, swarmPlan: swarm, host: plan?.host };
     }),
   );
   const correct = explored.filter(({ plan }) => plan.expect === 'valid' && plan.system.bugs.length === 0);
@@ -71,13 +71,13 @@ function readSwarmFiles(folder: string, catalogue: Catalogue): readonly SwarmFil
 function swarmFor(
   system: string,
   bug: string,
-  explored: readonly SwarmFile[],
+  swarmFiles: readonly SwarmFile[],
   plans: string,
 ): string | undefined {
-  const ofSystem = explored.filter(({ plan }) => plan.system.name === system);
-  const made = ofSystem.find(({ plan }) => plan.explore?.finds?.includes(bug));
-  const usual = ofSystem.find(({ file }) => file === join(plans, 'explore', `${system}.yaml`));
-  return (made ?? usual)?.file;
+  const ofSystem = swarmFiles.filter(({ plan }) => plan.system.name === system);
+  const dedicatedSwarm = ofSystem.find(({ plan }) => plan.explore?.finds?.includes(bug));
+  const defaultSwarm = ofSystem.find(({ file }) => file === join(plans, 'explore', `${system}.yaml`));
+  return (dedicatedSwarm ?? defaultSwarm)?.file;
 }
 
 function readPlanFile(file: string, catalogue: Catalogue): Plan {

@@ -30,7 +30,7 @@ export type Section = (typeof SECTIONS)[number];
 
 export interface Arguments {
   readonly help: boolean;
-  readonly isSelected: (aim: Pick<BugTarget, 'system' | 'bug'>) => boolean;
+  readonly isSelected: (target: Pick<BugTarget, 'system' | 'bug'>) => boolean;
   /** The systems to search. Defaults to all. */
   readonly systems: readonly string[];
   readonly sections: readonly Section[];
@@ -56,21 +56,27 @@ const CORRECT_SEEDS = '2000';
 export function argumentsFrom(argv: readonly string[], { systems }: Pick<Catalogue, 'systems'>): Arguments {
   const { values } = parseArguments(argv);
   const bugs = Object.values(systems).flatMap((system) => Object.keys(system.bugs));
-  const known = (flag: string, names: readonly string[] = [], all: readonly string[]): readonly string[] => {
+  const requireKnown = (
+    flag: string,
+    names: readonly string[] = [],
+    all: readonly string[],
+  ): readonly string[] => {
     for (const name of names) {
       if (all.includes(name)) continue;
-      const near = nearest(name, all);
+      const suggestion = nearest(name, all);
       throw new BadArguments(
-        `--${flag}: unknown ${flag} ${name}; ${near === undefined ? `expected one of ${all.join(', ')}` : `did you mean ${near}?`}`,
+        `--${flag}: unknown ${flag} ${name}; ${suggestion === undefined ? `expected one of ${all.join(', ')}` : `did you mean ${suggestion}?`}`,
       );
     }
     return names;
   };
-  const onlySystems = known('system', values.system, Object.keys(systems));
-  const onlyBugs = known('bug', values.bug, bugs);
-  const only = known('only', values.only, SECTIONS);
+  const onlySystems = requireKnown('system', values.system, Object.keys(systems));
+  const onlyBugs = requireKnown('bug', values.bug, bugs);
+  const selectedSections = requireKnown('only', values.only, SECTIONS);
   const sections = SECTIONS.filter((section) =>
-    only.length > 0 ? only.includes(section) : section !== 'correct' || values.correct !== undefined,
+    selectedSections.length > 0
+      ? selectedSections.includes(section)
+      : section !== 'correct' || values.correct !== undefined,
   );
   const duration = parseDuration(values.for);
   if ('problem' in duration) throw new BadArguments(`--for: ${duration.problem}`);
@@ -116,7 +122,7 @@ function parseArguments(argv: readonly string[]) {
   }
 }
 
-function parseInteger(flag: string, text: string, least = 1): number {
-  if (/^\d{1,10}$/.test(text) && Number(text) >= least) return Number(text);
-  throw new BadArguments(`--${flag}: expected an integer from ${least} on, found ${text}`);
+function parseInteger(flag: string, text: string, minimum = 1): number {
+  if (/^\d{1,10}$/.test(text) && Number(text) >= minimum) return Number(text);
+  throw new BadArguments(`--${flag}: expected an integer from ${minimum} on, found ${text}`);
 }

@@ -14,17 +14,17 @@ export async function exploreCorrectSystem(
 ): Promise<CorrectRow> {
   const { jobs, seeds, duration, signal, threads, catalogue, folder, onSeeds } = options;
   const plan = relative(process.cwd(), file);
-  const first = subSeed(options.seed, plan) >>> 0;
+  const firstSeed = subSeed(options.seed, plan) >>> 0;
   const loaded = loadPlan(
     file,
-    { host: 'sim', seed: first, set: ['system.bugs=[]', 'expect=valid'] },
+    { host: 'sim', seed: firstSeed, set: ['system.bugs=[]', 'expect=valid'] },
     catalogue,
   );
   if ('problems' in loaded) throw new BadPlan(formatProblems(loaded.problems));
   const begin = performance.now();
   const { tally, failures } = await explore(buildSpace(loaded.plan, catalogue), {
     runner: threads,
-    first,
+    firstSeed,
     seeds,
     duration,
     jobs,
@@ -39,7 +39,7 @@ export async function exploreCorrectSystem(
   return {
     system,
     plan,
-    first,
+    first: firstSeed,
     valid,
     unknown,
     invalid,

@@ -42,25 +42,36 @@ try {
 
 async function main(argv: readonly string[]): Promise<number> {
   const catalogue = await loadCatalogue();
-  const given = argumentsFrom(argv, catalogue);
-  if (given.help) {
+  const args = argumentsFrom(argv, catalogue);
+  if (args.help) {
     process.stdout.write(`${HELP_TEXT}\n`);
     return 0;
   }
   const plans = shippedPlans();
   if (plans === undefined) throw new BadPlan('no folder plans/ beside this program');
   const agenda = listMatrixTargets(plans, catalogue);
-  const say = given.json ? console.error : console.log;
+  const writeLine = args.json ? console.error : console.log;
   const interrupt = interruption(console.error);
   const start = new Date();
-  const threads = seedThreads({ threads: given.jobs, limit: SEED_LIMIT_MS, memory: THREAD_MEMORY_BYTES });
+  const threads = seedThreads({ threads: args.jobs, limit: SEED_LIMIT_MS, memory: THREAD_MEMORY_BYTES });
   try {
-    const { jobs, seed, seeds, tries, duration, out } = given;
+    const { jobs, seed, seeds, tries, duration, out } = args;
     const folder = new ExplorationFolder(out, 'plans', seed, start);
     const { signal } = interrupt;
-    const options = { catalogue, threads, folder, signal, jobs, seed, seeds, tries, duration, out };
-    say(`seed ${seed}, ${jobs} ${jobs === 1 ? 'thread' : 'threads'}`);
-    const rows = await runSearches(agenda, given, options, say);
+    const options = {
+      catalogue,
+      threads,
+      folder,
+      signal,
+      jobs,
+      seed,
+      seeds,
+      tries,
+      duration,
+      resultsFolder: out,
+    };
+    writeLine(`seed ${seed}, ${jobs} ${jobs === 1 ? 'thread' : 'threads'}`);
+    const rows = await runSearches(agenda, args, options, writeLine);
     const matrix: MatrixResult = {
       seed,
       jobs,
@@ -70,8 +81,8 @@ async function main(argv: readonly string[]): Promise<number> {
     };
     const file = write(matrix, out, start);
     const found = rows.bugs.filter((row) => row.found).length;
-    say(`${found} of ${rows.bugs.length} found; ${relative(process.cwd(), file)}`);
-    if (given.json) process.stdout.write(`${JSON.stringify(matrix, null, 2)}\n`);
+    writeLine(`${found} of ${rows.bugs.length} found; ${relative(process.cwd(), file)}`);
+    if (args.json) process.stdout.write(`${JSON.stringify(matrix, null, 2)}\n`);
     if (signal.aborted) return 130;
     return matrixPasses(matrix) && rows.bugs.length + rows.correct.length > 0 ? 0 : 1;
   } finally {
@@ -85,12 +96,14 @@ async function runSearches(
   { targets, swarms }: MatrixTargets,
   { isSelected, sections, systems, correct }: Arguments,
   options: Omit<SearchOptions, 'onSeeds'>,
-  say: (line: string) => void,
+  writeLine: (line: string) => void,
 ): Promise<Pick<MatrixResult, 'bugs' | 'correct'>> {
-  const asked = targets.filter(isSelected);
+  const selectedTargets = targets.filter(isSelected);
   const searches = SEARCH_METHODS.filter(([section]) => sections.includes(section)).flatMap(
-    ([section, way, host]) =>
-      asked.flatMap((aim) => (section === 'processes' && aim.host !== host ? [] : [{ aim, way, host }])),
+    ([section, method, host]) =>
+      selectedTargets.flatMap((target) =>
+        section === 'processes' && target.host !== host ? [] : [{ aim: target, way: method, host }],
+      ),
   );
   const clean = sections.includes('correct') ? swarms.filter(({ system }) => systems.includes(system)) : [];
   const total = searches.length + clean.length;
@@ -105,7 +118,7 @@ async function runSearches(
     progress.clear();
     if (options.signal.aborted) return { bugs: found, correct: [] };
     found.push(row);
-    say(`[${found.length}/${total}] ${formatRow(row)}`);
+    writeLine(`[${found.length}/${total}] ${formatRow(row)}`);
   }
   const rows: CorrectRow[] = [];
   for (const swarm of clean) {
@@ -116,32 +129,32 @@ async function runSearches(
     progress.clear();
     if (options.signal.aborted) break;
     rows.push(row);
-    say(`[${at}/${total}] ${formatCorrectRow(row)}`);
-    for (const summary of row.summaries) say(`        ${printable(summary)}`);
+    writeLine(`[${at}/${total}] ${formatCorrectRow(row)}`);
+    for (const summary of row.summaries) writeLine(`        ${printable(summary)}`);
   }
   return { bugs: found, correct: rows };
 }
 
 function formatRow({ system, bug, way, host, plan, found, seeds, wall, checkers }: Row): string {
-  const how = (way === 'swarm' ? 'swarm' : host).padEnd(7);
-  const by = plan === null ? 'NO PLAN' : found ? checkers.join(' and ') : 'NOT FOUND';
-  return `${system.padEnd(14)} ${bug.padEnd(28)} ${how} ${count(seeds).padStart(6)} seeds ${milliseconds(wall).padStart(8)}  ${by}`;
+  const methodText = (way === 'swarm' ? 'swarm' : host).padEnd(7);
+  const resultText = plan === null ? 'NO PLAN' : found ? checkers.join(' and ') : 'NOT FOUND';
+  return `${system.padEnd(14)} ${bug.padEnd(28)} ${methodText} ${count(seeds).padStart(6)} seeds ${milliseconds(wall).padStart(8)}  ${resultText}`;
 }
 
 function formatCorrectRow(row: CorrectRow): string {
   const { system, plan, seeds, valid, unknown, invalid, failed, wall } = row;
-  const said = isClean(row) ? 'clean' : 'NOT CLEAN';
-  return `${system.padEnd(14)} ${plan}: ${count(seeds)} seeds in ${milliseconds(wall)}, ${count(valid)} valid, ${count(unknown)} inconclusive, ${count(invalid)} violations, ${count(failed)} crashed or hung: ${said}`;
+  const verdictText = isClean(row) ? 'clean' : 'NOT CLEAN';
+  return `${system.padEnd(14)} ${plan}: ${count(seeds)} seeds in ${milliseconds(wall)}, ${count(valid)} valid, ${count(unknown)} inconclusive, ${count(invalid)} violations, ${count(failed)} crashed or hung: ${verdictText}`;
 }
 
 /** Writes the JSON file and the Markdown table, and returns the path of the JSON file. */
-function write(matrix: MatrixResult, out: string, start: Date): string {
+function write(matrix: MatrixResult, resultsFolder: string, start: Date): string {
   const stamp = start
     .toISOString()
     .replace(/\.\d+Z$/, 'Z')
     .replaceAll(':', '');
-  makeFolder(out);
-  const base = join(out, `${stamp}-${matrix.seed}`);
+  makeFolder(resultsFolder);
+  const base = join(resultsFolder, `${stamp}-${matrix.seed}`);
   writeFileSync(`${base}.json`, `${JSON.stringify(matrix, null, 2)}\n`);
   writeFileSync(`${base}.md`, matrixTable(matrix));
   return `${base}.json`;

@@ -31,17 +31,17 @@ require: { okOps: 10 }
 `;
 
 function setUpSearch(options: Partial<SearchOptions> = {}): {
-  aim: BugTarget;
+  target: BugTarget;
   options: SearchOptions;
   file: string;
 } {
-  const out = mkdtempSync(join(tmpdir(), 'matrix-'));
-  onTestFinished(() => rmSync(out, { recursive: true }));
-  const file = join(out, 'quick.yaml');
+  const resultsFolder = mkdtempSync(join(tmpdir(), 'matrix-'));
+  onTestFinished(() => rmSync(resultsFolder, { recursive: true }));
+  const file = join(resultsFolder, 'quick.yaml');
   writeFileSync(file, PLAN);
   return {
     file,
-    aim: { system: 'raft-kv', bug: 'ack-before-commit', ownPlan: file, swarmPlan: file, host: 'sim' },
+    target: { system: 'raft-kv', bug: 'ack-before-commit', ownPlan: file, swarmPlan: file, host: 'sim' },
     options: {
       catalogue,
       threads,
@@ -50,8 +50,8 @@ function setUpSearch(options: Partial<SearchOptions> = {}): {
       seeds: 40,
       tries: 1,
       duration: 60_000,
-      out,
-      folder: new ExplorationFolder(out, 'plans', 5, new Date(0)),
+      resultsFolder,
+      folder: new ExplorationFolder(resultsFolder, 'plans', 5, new Date(0)),
       signal: new AbortController().signal,
       onSeeds: () => undefined,
       ...options,
@@ -61,10 +61,10 @@ function setUpSearch(options: Partial<SearchOptions> = {}): {
 
 test.each(['plan', 'swarm'] as const)(
   '`faultline matrix` finds a seeded bug with its %s, and the saved plan reproduces it',
-  async (way) => {
-    const { aim, options } = setUpSearch();
-    const row = await searchForBug(aim, way, 'sim', options);
-    expect(row).toMatchObject({ bug: 'ack-before-commit', way, host: 'sim', found: true });
+  async (method) => {
+    const { target, options } = setUpSearch();
+    const row = await searchForBug(target, method, 'sim', options);
+    expect(row).toMatchObject({ bug: 'ack-before-commit', way: method, host: 'sim', found: true });
     expect(row.checkers).toEqual(['linearizable']);
     expect(row.seeds).toBeGreaterThan(0);
     const loaded = loadPlan(row.saved!, {}, catalogue);
@@ -74,19 +74,19 @@ test.each(['plan', 'swarm'] as const)(
 );
 
 test('`faultline matrix` reports a bug that does not appear within the seed limit as not found', async () => {
-  const { aim, options } = setUpSearch({ seeds: 3 });
-  const heard: number[] = [];
-  const row = await searchForBug({ ...aim, bug: 'snapshot-loses-tail' }, 'plan', 'sim', {
+  const { target, options } = setUpSearch({ seeds: 3 });
+  const seedCounts: number[] = [];
+  const row = await searchForBug({ ...target, bug: 'snapshot-loses-tail' }, 'plan', 'sim', {
     ...options,
-    onSeeds: (seeds) => heard.push(seeds),
+    onSeeds: (seeds) => seedCounts.push(seeds),
   });
   expect(row).toMatchObject({ found: false, seeds: 3, checkers: [], saved: null });
-  expect(heard).toEqual([1, 2, 3]);
+  expect(seedCounts).toEqual([1, 2, 3]);
 });
 
 test('`faultline matrix` reports a bug without a plan as not found', async () => {
-  const { aim, options } = setUpSearch();
-  expect(await searchForBug({ ...aim, ownPlan: undefined }, 'plan', 'sim', options)).toMatchObject({
+  const { target, options } = setUpSearch();
+  expect(await searchForBug({ ...target, ownPlan: undefined }, 'plan', 'sim', options)).toMatchObject({
     found: false,
     seeds: 0,
     plan: null,
@@ -98,5 +98,5 @@ test('`faultline matrix` reports no violation for seeds of a correct system', as
   const row = await exploreCorrectSystem({ system: 'raft-kv', file }, options);
   expect(row).toMatchObject({ seeds: 5, invalid: 0, failed: 0, summaries: [] });
   expect(row.valid).toBeGreaterThan(0);
-  expect(existsSync(join(options.out, 'plans'))).toBe(false);
+  expect(existsSync(join(options.resultsFolder, 'plans'))).toBe(false);
 });

@@ -30,7 +30,7 @@ export interface SearchOptions {
   readonly tries: number;
   /** Wall time per row in ms, after which no new run starts. */
   readonly duration: number;
-  readonly out: string;
+  readonly resultsFolder: string;
   /** Folder for the plans that found a bug. */
   readonly folder: ExplorationFolder;
   readonly signal: AbortSignal;
@@ -42,27 +42,25 @@ type SearchOutcome = Pick<Row, 'found' | 'seeds' | 'virtual' | 'checkers' | 'sum
 
 /** Runs one search and returns its row of the matrix. */
 export async function searchForBug(
-  aim: BugTarget,
-  way: SearchMethod,
+  bugTarget: BugTarget,
+  searchMethod: SearchMethod,
   host: Row['host'],
   options: SearchOptions,
 ): Promise<Row> {
-  const { system, bug } = aim;
-  const first = subSeed(options.seed, `${system}/${bug}/${way}/${host}`) >>> 0;
-  const file = way === 'plan' ? aim.ownPlan : aim.swarmPlan;
+  const { system, bug } = bugTarget;
+  const first = subSeed(options.seed, `${system}/${bug}/${searchMethod}/${host}`) >>> 0;
+  const file = searchMethod === 'plan' ? bugTarget.ownPlan : bugTarget.swarmPlan;
   const begin = performance.now();
   const found =
     file === undefined
       ? NOT_FOUND
-      : await (way === 'swarm' ? searchWithSwarm : isSimulator(host) ? searchWithSeeds : searchOnProcesses)(
-          loadPlanWithBug(file, aim, host, first, options.catalogue),
-          first,
-          options,
-        );
+      : await (
+          searchMethod === 'swarm' ? searchWithSwarm : isSimulator(host) ? searchWithSeeds : searchOnProcesses
+        )(loadPlanWithBug(file, bugTarget, host, first, options.catalogue), first, options);
   return {
     system,
     bug,
-    way,
+    way: searchMethod,
     host,
     plan: file === undefined ? null : relative(process.cwd(), file),
     first,
@@ -96,11 +94,15 @@ function loadPlanWithBug(
   return loaded.plan;
 }
 
-async function searchWithSwarm(plan: Plan, first: number, options: SearchOptions): Promise<SearchOutcome> {
+async function searchWithSwarm(
+  plan: Plan,
+  firstSeed: number,
+  options: SearchOptions,
+): Promise<SearchOutcome> {
   const { jobs, seeds, duration, signal, catalogue, threads, onSeeds } = options;
   const { tally, failures } = await explore(buildSpace(plan, catalogue), {
     runner: threads,
-    first,
+    firstSeed,
     seeds,
     duration,
     jobs,
@@ -133,7 +135,7 @@ async function searchWithSeeds(plan: Plan, first: number, options: SearchOptions
   let next = 0;
   let [seeds, virtual] = [0, 0];
   let violation: { readonly plan: Plan; readonly outcome: JudgedSeed } | undefined;
-  const lane = async (): Promise<void> => {
+  const runSeedLoop = async (): Promise<void> => {
     while (!any.aborted && next < options.seeds && performance.now() < deadline) {
       const candidate = { ...plan, seed: (first + next++) % 2 ** 32 };
       const outcome = await threads.run(candidate, any);
@@ -149,7 +151,7 @@ async function searchWithSeeds(plan: Plan, first: number, options: SearchOptions
       stop.abort();
     }
   };
-  await Promise.all(Array.from({ length: jobs }, lane));
+  await Promise.all(Array.from({ length: jobs }, runSeedLoop));
   if (violation === undefined) return { ...NOT_FOUND, seeds, virtual };
   const saved = savePlan(violation.plan, plan, options);
   return { found: true, seeds, virtual, saved, ...summarizeFindings(violation.outcome.findings) };
@@ -157,13 +159,13 @@ async function searchWithSeeds(plan: Plan, first: number, options: SearchOptions
 
 /** Runs the plan on real processes, one run at a time so that runs do not compete for the machine. */
 async function searchOnProcesses(plan: Plan, first: number, options: SearchOptions): Promise<SearchOutcome> {
-  const { signal, onSeeds, out, tries, duration } = options;
+  const { signal, onSeeds, resultsFolder, tries, duration } = options;
   const deadline = performance.now() + duration;
   let runs = 0;
   while (runs < tries && !signal.aborted && performance.now() < deadline) {
     const candidate = { ...plan, seed: (first + runs++) % 2 ** 32 };
     const { verdict } = await runPlan(candidate, {
-      out,
+      resultsFolder,
       signal,
       onEvent: () => undefined,
       reproduce: (folder) => [`faultline replay ${shellWord(relative(process.cwd(), folder))}`],

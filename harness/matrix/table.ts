@@ -28,11 +28,13 @@ const COLUMNS: readonly (readonly [title: string, way: Row['way'], host: Row['ho
 ];
 
 function systemTable(system: string, rows: readonly Row[]): string {
-  const columns = COLUMNS.filter(([, way, host]) => rows.some((row) => row.way === way && row.host === host));
+  const columns = COLUMNS.filter(([, method, host]) =>
+    rows.some((row) => row.way === method && row.host === host),
+  );
   const bugs = [...new Set(rows.map(({ bug }) => bug))];
   const lines = bugs.map((bug) => {
-    const cells = columns.map(([, way, host]) =>
-      formatCell(rows.find((row) => row.bug === bug && row.way === way && row.host === host)),
+    const cells = columns.map(([, method, host]) =>
+      formatCell(rows.find((row) => row.bug === bug && row.way === method && row.host === host)),
     );
     return [`\`${bug}\``, ...cells];
   });

@@ -7,8 +7,8 @@ export class OperationFinder {
   readonly #openOperations = new Map<ProcessId, Op>();
   readonly #foundOperations = new Map<number, TracedOperation>();
 
-  constructor(wanted: readonly number[]) {
-    this.#wantedIndices = wanted;
+  constructor(wantedIndices: readonly number[]) {
+    this.#wantedIndices = wantedIndices;
   }
 
   push(op: Op): void {
@@ -20,12 +20,12 @@ export class OperationFinder {
     }
     this.#openOperations.delete(op.process);
     if (invocation === undefined) return;
-    const wanted = this.#wantedIndices.find((index) => index === op.index || index === invocation.index);
-    if (wanted !== undefined) this.#foundOperations.set(wanted, { invocation, completion: op });
+    const wantedIndex = this.#wantedIndices.find((index) => index === op.index || index === invocation.index);
+    if (wantedIndex !== undefined) this.#foundOperations.set(wantedIndex, { invocation, completion: op });
   }
 
   /** The operations found, in the requested order. */
-  get found(): readonly TracedOperation[] {
+  get foundOperations(): readonly TracedOperation[] {
     for (const invocation of this.#openOperations.values())
       if (this.#wantedIndices.includes(invocation.index))
         this.#foundOperations.set(invocation.index, { invocation, completion: undefined });

@@ -22,20 +22,20 @@ const MIN_TEXT_WIDTH = 32;
 /** Transit times below this are not shown, in ms. */
 const MIN_SHOWN_TRANSIT_MS = 5;
 
-export function drawTrace(way: MessageTrace, width: number): readonly DrawnLine[] {
-  const { hops, isSure, missing } = way;
+export function drawTrace(messageTrace: MessageTrace, width: number): readonly DrawnLine[] {
+  const { hops, isSure, missing } = messageTrace;
   const first = hops[0]!.sent;
-  const shown = hops.slice(0, MAX_LINES);
-  const lifelines = new Lifelines(shown, width - TIME_WIDTH - MIN_TEXT_WIDTH);
+  const shownHops = hops.slice(0, MAX_LINES);
+  const lifelines = new Lifelines(shownHops, width - TIME_WIDTH - MIN_TEXT_WIDTH);
   const room = width - TIME_WIDTH - lifelines.width - 4;
-  const lines = shown.map((hop): DrawnLine => {
+  const lines = shownHops.map((hop): DrawnLine => {
     const time = milliseconds((hop.sent - first) / 1e6).padStart(TIME_WIDTH);
-    const text = `${time}  ${lifelines.arrow(hop)}  ${messageLabel(hop, way.words, room)}`;
+    const text = `${time}  ${lifelines.arrow(hop)}  ${messageLabel(hop, messageTrace.words, room)}`;
     return { text: text.trimEnd(), kind: hop.fate === 'ok' ? 'message' : 'lost' };
   });
-  const more = hops.length - shown.length;
+  const omittedCount = hops.length - shownHops.length;
   const notes = [
-    ...(more > 0 ? [`and ${plural(more, 'more message')}`] : []),
+    ...(omittedCount > 0 ? [`and ${plural(omittedCount, 'more message')}`] : []),
     ...(missing.length > 0 ? [`It never reached ${missing.join(', ')}.`] : []),
     ...(isSure || hops.every(involvesClient)
       ? []
@@ -116,27 +116,28 @@ function messageLabel(hop: TracedMessage, words: ReadonlySet<number | string>, r
 }
 
 function describeDelivery({ sent, at, fate, again, message }: TracedMessage): string {
-  const took = (at - sent) / 1e6;
-  if (fate === 'ok') return took < MIN_SHOWN_TRANSIT_MS ? '' : ` (${milliseconds(took)} in transit)`;
-  const how = { cut: 'partition', lost: 'lost in transit', down: `${message.dest} was down` }[fate];
-  const more =
+  const transitMs = (at - sent) / 1e6;
+  if (fate === 'ok')
+    return transitMs < MIN_SHOWN_TRANSIT_MS ? '' : ` (${milliseconds(transitMs)} in transit)`;
+  const fateText = { cut: 'partition', lost: 'lost in transit', down: `${message.dest} was down` }[fate];
+  const repeatSuffix =
     again === undefined ? '' : `, and ${again.times} more until ${formatRunTime(again.last / 1e6)}`;
-  return ` ✗ ${how}${more}`;
+  return ` ✗ ${fateText}${repeatSuffix}`;
 }
 
 /** Formats a message body: first its type, then the fields that relate to the operation, then the other fields. */
 export function bodyText(body: Json, words: ReadonlySet<number | string> = new Set()): string {
   if (!isObject(body)) return jsonText(body);
-  const { msg_id: _, in_reply_to: __, ...said } = body;
-  const kind = ['type', 'f'].find((name) => typeof said[name] === 'string');
+  const { msg_id: _, in_reply_to: __, ...payload } = body;
+  const kind = ['type', 'f'].find((name) => typeof payload[name] === 'string');
   const isAbout = (value: Json): boolean =>
     [...leafValues(value, '')].some(([, leaf]) => leaf !== null && words.has(identityKey(leaf)));
-  const parts = Object.entries(said)
+  const parts = Object.entries(payload)
     .filter(([name]) => name !== kind)
     .map(([name, value]) => ({ text: `${name} ${textOf(value)}`, isAbout: isAbout(value) }))
     .sort((a, b) => Number(b.isAbout) - Number(a.isAbout));
   const rest = parts.map(({ text }) => text).join(', ');
-  return kind === undefined ? rest : `${textOf(said[kind]!)} ${rest}`.trimEnd();
+  return kind === undefined ? rest : `${textOf(payload[kind]!)} ${rest}`.trimEnd();
 }
 
 function textOf(value: Json): string {

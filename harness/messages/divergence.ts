@@ -14,10 +14,10 @@ export interface MessageDivergence {
 export async function firstDifferentMessage(recorded: string, now: string): Promise<MessageDivergence> {
   const [one, other] = [messagesAfterStartup(recorded), messagesAfterStartup(now)];
   try {
-    for (let same = 0; ; same++) {
+    for (let matchingLength = 0; ; matchingLength++) {
       const [first, second] = [(await one.next()).value, (await other.next()).value];
       if (first === undefined || second === undefined || textOf(first) !== textOf(second))
-        return { same, recorded: first, now: second };
+        return { same: matchingLength, recorded: first, now: second };
     }
   } finally {
     await Promise.all([one.return(undefined), other.return(undefined)]);
@@ -39,6 +39,6 @@ async function* messagesAfterStartup(file: string): AsyncGenerator<RecordedMessa
 /** Returns a comparison key without message ids, because a node's threads may assign ids in any order. */
 function textOf({ message, ...rest }: RecordedMessage): string {
   const { body } = message;
-  const { msg_id: _, in_reply_to: __, ...said } = isObject(body) ? body : { body };
-  return JSON.stringify([rest, message.src, message.dest, said]);
+  const { msg_id: _, in_reply_to: __, ...payload } = isObject(body) ? body : { body };
+  return JSON.stringify([rest, message.src, message.dest, payload]);
 }

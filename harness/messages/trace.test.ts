@@ -43,8 +43,8 @@ const op = (ms: number, type: Op['type'], rest: Partial<Op>): Op => ({
   f: 'read',
   ...rest,
 });
-const traceLines = (way: MessageTrace | undefined, width = 100): string[] =>
-  drawTrace(way!, width).map(({ text }) => text);
+const traceLines = (messageTrace: MessageTrace | undefined, width = 100): string[] =>
+  drawTrace(messageTrace!, width).map(({ text }) => text);
 
 test.each(['ok', 'fail'] as const)(
   'if two clients invoke at once, the message trace follows the one that got the response (outcome: %s)',
@@ -75,8 +75,8 @@ test('the trace of a broadcast value shows its messages to the nodes that missed
     35 n0 n2 lost {"type":"gossip","round":12,"seen":[1,2]}
     36 n1 n0 {"type":"gossip","round":13,"seen":[1,2]}`);
   const invocation = op(10, 'invoke', { f: 'add', value: 2 });
-  const way = await traceOperation(file, { invocation, completion: op(13, 'ok', { f: 'add', value: 2 }) });
-  expect(traceLines(way)).toEqual([
+  const trace = await traceOperation(file, { invocation, completion: op(13, 'ok', { f: 'add', value: 2 }) });
+  expect(traceLines(trace)).toEqual([
     '             client    n0      n1      n2',
     '   0.00 ms      ├───────▶       │       │     broadcast message 2',
     '   2.00 ms      ◀───────┤       │       │     broadcast_ok',
@@ -97,8 +97,8 @@ test("the message diagram shows a node's requests to a service, and omits column
     18 n0 c1 {"type":"add_ok","in_reply_to":1}
     19 n0 n1 {"type":"hello"}`);
   const invocation = op(10, 'invoke', { f: 'add', value: 3 });
-  const way = await traceOperation(file, { invocation, completion: op(20, 'ok', { f: 'add', value: 3 }) });
-  expect(traceLines(way, 60)).toEqual([
+  const trace = await traceOperation(file, { invocation, completion: op(20, 'ok', { f: 'add', value: 3 }) });
+  expect(traceLines(trace, 60)).toEqual([
     '',
     '   0.00 ms  client ─▶ n0      add delta 3',
     '   1.00 ms  n0 ─▶ seq-kv      read key sum',
@@ -128,7 +128,12 @@ async function run(plan: string, ...set: string[]): Promise<{ folder: string; te
   const resolved = resolvePlan(plan, 'plan.yaml', { set }, await loadCatalogue());
   if (!('plan' in resolved)) throw new Error(JSON.stringify(resolved.problems));
   const signal = new AbortController().signal;
-  const done = await runPlan(resolved.plan, { out: folder, signal, onEvent: () => {}, reproduce: () => [] });
+  const done = await runPlan(resolved.plan, {
+    resultsFolder: folder,
+    signal,
+    onEvent: () => {},
+    reproduce: () => [],
+  });
   return { folder: done.folder, telling: relevantOps(done.verdict.checks) };
 }
 
@@ -143,10 +148,10 @@ describe('the messages show that a write reached a majority before Raft acknowle
     const { folder: path } = await run(PLAN, `host=${host}`);
     const ops = opsOf(path);
     const puts = ops.filter(({ f, type }) => f === 'put' && type === 'ok').filter((_, at) => at % 5 === 0);
-    const asked = new OperationFinder(puts.map(({ index }) => index));
-    for (const one of ops) asked.push(one);
-    expect(asked.found.length).toBeGreaterThan(5);
-    for (const operation of asked.found) {
+    const operationFinder = new OperationFinder(puts.map(({ index }) => index));
+    for (const one of ops) operationFinder.push(one);
+    expect(operationFinder.foundOperations.length).toBeGreaterThan(5);
+    for (const operation of operationFinder.foundOperations) {
       const { hops = [] } = (await traceOperation(join(path, 'messages.jsonl'), operation)) ?? {};
       const answer = hops.findLast(({ message }) => isClient(message.dest))!;
       const had = hops.filter(
@@ -172,8 +177,8 @@ test('the trace of a stale read shows a leader that contacted no other node', as
     readFileSync('plans/bugs/raft-kv/stale-read.yaml', 'utf8'),
     'host=sim',
   );
-  const asked = new OperationFinder(telling.slice(0, 1));
-  for (const one of opsOf(path)) asked.push(one);
-  const way = await traceOperation(join(path, 'messages.jsonl'), asked.found[0]!);
-  expect(way!.hops.every(({ message }) => isClient(message.src) || isClient(message.dest))).toBe(true);
+  const operationFinder = new OperationFinder(telling.slice(0, 1));
+  for (const one of opsOf(path)) operationFinder.push(one);
+  const trace = await traceOperation(join(path, 'messages.jsonl'), operationFinder.foundOperations[0]!);
+  expect(trace!.hops.every(({ message }) => isClient(message.src) || isClient(message.dest))).toBe(true);
 });

@@ -45,42 +45,44 @@ export async function traceOperation(
   { invocation, completion }: TracedOperation,
 ): Promise<MessageTrace | undefined> {
   const until = completion?.time ?? invocation.time + UNANSWERED_TRACE_NS;
-  const meanwhile = await collectMessages(readMessages(file, invocation.time, until));
+  const concurrentMessages = await collectMessages(readMessages(file, invocation.time, until));
   const client =
-    recordedClientName(meanwhile, invocation) ??
-    clientOf(meanwhile, invocation, until, completion?.type === 'ok');
+    recordedClientName(concurrentMessages, invocation) ??
+    clientOf(concurrentMessages, invocation, until, completion?.type === 'ok');
   if (client === undefined) return undefined;
   const { value = null, key } = invocation;
   const words = new Set([...primitiveValuesIn(value), ...(key === undefined ? [] : [identityKey(key)])]);
-  const request = meanwhile.find(({ message }) => message.src === client)!;
-  const answer = meanwhile.findLast(({ message }) => message.dest === client);
+  const request = concurrentMessages.find(({ message }) => message.src === client)!;
+  const answer = concurrentMessages.findLast(({ message }) => message.dest === client);
   const answered = answer?.sent ?? until;
   const spread = await tracePropagation(file, request, value);
   if (spread !== undefined) {
-    const ofClient = meanwhile.filter(({ message }) => message.src === client || message.dest === client);
+    const ofClient = concurrentMessages.filter(
+      ({ message }) => message.src === client || message.dest === client,
+    );
     // Ignore messages to the node that received the request, which already has the value.
     const toOthers = ({ message }: RecordedMessage): boolean => message.dest !== request.message.dest;
-    const { hops, informed } = propagatingMessages(
+    const { hops, informedAt } = propagatingMessages(
       [...ofClient, ...spread.messages],
       client,
       toOthers,
       answered,
     );
-    const missing = spread.nodes.filter((node) => !informed.has(node) && node !== request.message.dest);
+    const missing = spread.nodes.filter((node) => !informedAt.has(node) && node !== request.message.dest);
     return { hops, words, isSure: true, missing };
   }
-  const asked = primitiveValuesIn(value);
-  if (asked.size > 0) {
+  const requestValues = primitiveValuesIn(value);
+  if (requestValues.size > 0) {
     const carries = ({ message }: RecordedMessage): boolean => {
       const found = primitiveValuesIn(message.body);
       const isAsked = isService(message.dest) && key !== undefined && found.has(identityKey(key));
       return isAsked || [...words].every((word) => found.has(word));
     };
-    const { hops } = propagatingMessages(meanwhile, client, carries, answered);
+    const { hops } = propagatingMessages(concurrentMessages, client, carries, answered);
     if (hops.some(({ message }) => message.src !== client && message.dest !== client))
       return { hops, words, isSure: true, missing: [] };
   }
-  return { hops: causallyRelevant(meanwhile, client), words, isSure: false, missing: [] };
+  return { hops: causallyRelevant(concurrentMessages, client), words, isSure: false, missing: [] };
 }
 
 async function collectMessages(messages: AsyncIterable<RecordedMessage>): Promise<RecordedMessage[]> {
@@ -106,8 +108,8 @@ function clientOf(
 ): string | undefined {
   const spans = new Map<string, { readonly from: number; until: number | undefined }>();
   for (const { sent, at, message } of messages) {
-    const known = spans.get(message.dest);
-    if (known !== undefined) known.until = at;
+    const existing = spans.get(message.dest);
+    if (existing !== undefined) existing.until = at;
     else if (isClient(message.src) && !spans.has(message.src))
       spans.set(message.src, { from: sent, until: undefined });
   }
@@ -149,7 +151,7 @@ async function tracePropagation(
     return undefined;
   const id = identityKey(value);
   const elements = new Set<number | string>([id]);
-  const carried = new PayloadMatcher(elements);
+  const payloadMatcher = new PayloadMatcher(elements);
   const nodes = new Set<string>();
   const found: RecordedMessage[] = [];
   for await (const one of readMessages(file)) {
@@ -161,12 +163,12 @@ async function tracePropagation(
       if (element === id && one.sent !== request.sent) return undefined;
       elements.add(element);
     } else if (!isClient(dest)) {
-      carried.learnFields(said);
-      if (one.sent >= request.sent && found.length < MAX_MESSAGES && carried.elementsIn(said).has(id))
+      payloadMatcher.learnFields(said);
+      if (one.sent >= request.sent && found.length < MAX_MESSAGES && payloadMatcher.elementsIn(said).has(id))
         found.push(one);
     }
   }
-  const messages = found.filter(({ message }) => carried.elementsIn(message.body).has(id));
+  const messages = found.filter(({ message }) => payloadMatcher.elementsIn(message.body).has(id));
   return messages.length === 0 ? undefined : { messages, nodes: [...nodes].sort() };
 }
 
@@ -179,13 +181,13 @@ function propagatingMessages(
   client: string,
   carries: (message: RecordedMessage) => boolean,
   until: number,
-): { readonly hops: readonly TracedMessage[]; readonly informed: ReadonlyMap<string, number> } {
+): { readonly hops: readonly TracedMessage[]; readonly informedAt: ReadonlyMap<string, number> } {
   /**
-   * For each node, `aware` is the earliest time at which the node could know of the request, and `informed` is the time
+   * For each node, `aware` is the earliest time at which the node could know of the request, and `informedAt` is the time
    * at which another node first delivered the request to it.
    */
   const aware = new Map<string, number>();
-  const informed = new Map<string, number>();
+  const informedAt = new Map<string, number>();
   const hops: TracedMessage[] = [];
   const lost = new Map<string, number>();
   /** Messages that await a reply, keyed by the link on which the reply would travel. */
@@ -193,43 +195,43 @@ function propagatingMessages(
   for (const one of [...messages].sort((a, b) => a.sent - b.sent || a.at - b.at)) {
     const { sent, at, fate, message } = one;
     const { src, dest } = message;
-    const way = `${src}→${dest}`;
+    const linkKey = `${src}→${dest}`;
     if (src === client || dest === client) {
       hops.push({ ...one, again: undefined });
       if (src === client && fate === 'ok') aware.set(dest, Math.min(at, aware.get(dest) ?? Infinity));
       continue;
     }
     if (isClient(src) || isClient(dest)) continue;
-    const asked = open.get(way);
+    const asked = open.get(linkKey);
     if (
       asked !== undefined &&
       asked.at <= sent &&
       sent <= until &&
       isAnswer(message.body, asked.message.body)
     ) {
-      open.delete(way);
+      open.delete(linkKey);
       hops.push({ ...one, again: undefined });
       continue;
     }
     if ((aware.get(src) ?? Infinity) > sent || !carries(one)) continue;
     // Compare arrival times, because a partition can hold a message back until later messages have arrived.
-    if ((informed.get(dest) ?? Infinity) <= at && !isService(dest)) continue;
+    if ((informedAt.get(dest) ?? Infinity) <= at && !isService(dest)) continue;
     if (fate === 'ok') {
-      informed.set(dest, Math.min(at, informed.get(dest) ?? Infinity));
+      informedAt.set(dest, Math.min(at, informedAt.get(dest) ?? Infinity));
       aware.set(dest, Math.min(at, aware.get(dest) ?? Infinity));
       open.set(`${dest}→${src}`, one);
       hops.push({ ...one, again: undefined });
       continue;
     }
-    const before = lost.get(way);
-    if (before === undefined) lost.set(way, hops.push({ ...one, again: undefined }) - 1);
+    const before = lost.get(linkKey);
+    if (before === undefined) lost.set(linkKey, hops.push({ ...one, again: undefined }) - 1);
     else
       hops[before] = {
         ...hops[before]!,
         again: { times: (hops[before]!.again?.times ?? 0) + 1, last: sent },
       };
   }
-  return { hops, informed };
+  return { hops, informedAt };
 }
 
 /** Matches a reply by `in_reply_to`. If the request has no `msg_id`, any message counts as the reply. */
@@ -251,8 +253,8 @@ function causallyRelevant(messages: readonly RecordedMessage[], client: string):
   const needed = new Map<string, number>();
   const mattered = caused.reverse().filter(({ sent, at, fate, message: { src, dest } }) => {
     const isOurs = src === client || dest === client;
-    const matters = fate === 'ok' ? (needed.get(dest) ?? -1) >= at : (needed.get(src) ?? -1) >= sent;
-    if (isAnswered && !isOurs && !matters) return false;
+    const isRelevant = fate === 'ok' ? (needed.get(dest) ?? -1) >= at : (needed.get(src) ?? -1) >= sent;
+    if (isAnswered && !isOurs && !isRelevant) return false;
     if (src !== client) needed.set(src, Math.max(sent, needed.get(src) ?? -1));
     return true;
   });

@@ -39,8 +39,8 @@ test.each([
   { nemesis: [{ fault: 'clock', offset: '-2s' }] },
   { nemesis: [{ fault: 'disk', trouble: 'slow', delay: '200ms' }] },
   { nemesis: [{ fault: 'flip', for: 0 }] },
-])('the plan %j satisfies the JSON Schema', (more) => {
-  expect(schema.safeParse({ ...validPlan, ...more }).error?.issues ?? []).toEqual([]);
+])('the plan %j satisfies the JSON Schema', (overrides) => {
+  expect(schema.safeParse({ ...validPlan, ...overrides }).error?.issues ?? []).toEqual([]);
 });
 
 test.each([
@@ -57,7 +57,7 @@ test.each([
   { nemesis: [{ fault: 'packet', loss: '-5%' }] },
   { nemesis: [{ fault: 'clock', offset: 5 }] },
   { nemesis: [{ fault: 'disk', trouble: 'sick' }] },
-])('the plan %j violates the JSON Schema', (wrong) => {
+])('the plan %j violates the JSON Schema', (invalidFields) => {
   expect(schema.safeParse(validPlan).success).toBe(true);
-  expect(schema.safeParse({ ...validPlan, ...wrong }).success).toBe(false);
+  expect(schema.safeParse({ ...validPlan, ...invalidFields }).success).toBe(false);
 });

@@ -24,8 +24,8 @@ test.each([
   const result = resolveText(planOf(system));
   if (!('plan' in result)) throw new Error(errorsOf(planOf(system)));
   expect([result.plan.host, nodeNames(result.plan)]).toEqual(['netns', nodes]);
-  const again = resolveText(stringifyPlan(result.plan));
-  expect('plan' in again && stringifyPlan(again.plan)).toBe(stringifyPlan(result.plan));
+  const reloaded = resolveText(stringifyPlan(result.plan));
+  expect('plan' in reloaded && stringifyPlan(reloaded.plan)).toBe(stringifyPlan(result.plan));
 });
 
 test.each([

@@ -19,15 +19,16 @@ type ShareField = (typeof PROBABILITY_FIELDS)[number];
 type WrittenChoice<T> = T | T[] | { min: T; max: T };
 
 export function resolveExploration(
-  written: SchemaValidExploration,
+  writtenExploration: SchemaValidExploration,
   specs: { readonly [option: string]: OptionSpec },
 ): Exploration {
-  const { options, ops, sim, faults, triggers, finds, realTime, keepGoing, maxUnknown, coverage } = written;
-  const { actions, dense } = written;
+  const { options, ops, sim, faults, triggers, finds, realTime, keepGoing, maxUnknown, coverage } =
+    writtenExploration;
+  const { actions, dense } = writtenExploration;
   return {
     ...convertNumberFields<NumberField, WrittenChoice<number>, Choice<number>>(
       NUMBER_FIELDS,
-      written,
+      writtenExploration,
       resolveChoice,
     ),
     ...(options && {
@@ -56,7 +57,7 @@ export function resolveExploration(
     ...(keepGoing && { keepGoing }),
     ...(maxUnknown !== undefined && { maxUnknown }),
     ...(coverage !== undefined && { coverage }),
-    ...pickSwarmFields(written),
+    ...pickSwarmFields(writtenExploration),
   };
 }
 
@@ -115,12 +116,12 @@ function convertNumberFields<Name extends string, T, U>(
   fields: { readonly [name in Name]?: T | undefined },
   to: (value: T) => U,
 ): { [name in Name]?: U } {
-  const made: { [name in Name]?: U } = {};
+  const result: { [name in Name]?: U } = {};
   for (const name of names) {
     const value = fields[name];
-    if (value !== undefined) made[name] = to(value);
+    if (value !== undefined) result[name] = to(value);
   }
-  return made;
+  return result;
 }
 
 function mapValues<T, U>(
@@ -130,15 +131,15 @@ function mapValues<T, U>(
   return Object.fromEntries(Object.entries(fields).map(([name, value]) => [name, to(value, name)]));
 }
 
-function resolveChoice<T>(written: WrittenChoice<T>): Choice<T>;
-function resolveChoice<T, U>(written: WrittenChoice<T>, to: (one: T) => U): Choice<U>;
+function resolveChoice<T>(writtenChoice: WrittenChoice<T>): Choice<T>;
+function resolveChoice<T, U>(writtenChoice: WrittenChoice<T>, to: (one: T) => U): Choice<U>;
 function resolveChoice<T>(
-  written: WrittenChoice<T>,
+  writtenChoice: WrittenChoice<T>,
   to: (one: T) => unknown = (one) => one,
 ): Choice<unknown> {
-  if (Array.isArray(written)) return written.map((one) => to(one));
-  if (isRange(written)) return { min: to(written.min), max: to(written.max) };
-  return [to(written)];
+  if (Array.isArray(writtenChoice)) return writtenChoice.map((one) => to(one));
+  if (isRange(writtenChoice)) return { min: to(writtenChoice.min), max: to(writtenChoice.max) };
+  return [to(writtenChoice)];
 }
 
 function toWrittenChoice<T>(choice: Choice<T>): WrittenChoice<T>;

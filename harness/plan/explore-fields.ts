@@ -24,11 +24,11 @@ const FAULT_NAMES = Object.values(faults).flatMap(({ name }) =>
 ) as [FaultName, ...FaultName[]];
 
 /** Accepts a single value, a list to pick from, or a range that is sampled log-uniformly. */
-function choiceSchema<T extends z.ZodType>(one: T, what: string, described: string) {
+function choiceSchema<T extends z.ZodType>(one: T, noun: string, described: string) {
   return z
     .union([
       one,
-      z.array(one).min(1, { error: `at least one ${what}` }),
+      z.array(one).min(1, { error: `at least one ${noun}` }),
       fields({ min: one, max: one }).describe('Sampled log-uniformly.'),
     ])
     .describe(described);

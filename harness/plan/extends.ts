@@ -41,15 +41,18 @@ export function applyBases(plan: YamlSource): BasePlans {
     const { contents } = doc;
     if (!isMap(contents) || !contents.has('extends')) return;
     const content = toData(doc);
-    const named = 'data' in content ? [ownProperty(content.data, 'extends')].flat() : [];
+    const baseNames = 'data' in content ? [ownProperty(content.data, 'extends')].flat() : [];
     // Skip a value of the wrong type, which schema validation reports.
-    if (named.length === 0 || !named.every((name): name is string => typeof name === 'string' && name !== ''))
+    if (
+      baseNames.length === 0 ||
+      !baseNames.every((name): name is string => typeof name === 'string' && name !== '')
+    )
       return;
     const place = toLineAndColumn(text, locateField(doc, ['extends'], 'value') ?? { start: 0, end: 0 });
     const refuse = (message: string): void =>
       void problems.push({ file, path: 'extends', ...place, message });
     contents.delete('extends');
-    for (const name of named.toReversed()) {
+    for (const name of baseNames.toReversed()) {
       const path = baseFile(name, file);
       if (path === undefined) return refuse(`no file or built-in plan ${inBackticks(name)}`);
       if (chain.includes(realpathSync(path))) return refuse(`${inBackticks(name)} extends itself`);
@@ -63,7 +66,7 @@ export function applyBases(plan: YamlSource): BasePlans {
         return refuse(`${inBackticks(name)} is not a mapping of plan fields`);
       // Do not inherit `name`: it also names the results folder, which two plans must not share by accident.
       const { name: _, ...fields } = inherited.data;
-      mergeInherited(doc, contents, rebasePaths(fields, dirname(path), dirname(file)), '');
+      mergeInheritedFields(doc, contents, rebasePaths(fields, dirname(path), dirname(file)), '');
     }
     removeNulls(contents);
   };
@@ -77,11 +80,11 @@ function baseFile(name: string, plan: string): string | undefined {
   const isFile = (file: string): boolean => existsSync(file) && statSync(file).isFile();
   if (isFile(path)) return path;
   const builtIn = planNames();
-  const alike = builtIn.filter((one) => one.name.endsWith(`/${name}`));
+  const suffixMatches = builtIn.filter((one) => one.name.endsWith(`/${name}`));
   return (
     builtIn.find((one) => one.name === name) ??
     builtIn.find((one) => one.name === `real/${name}`) ??
-    (alike.length === 1 ? alike[0] : undefined)
+    (suffixMatches.length === 1 ? suffixMatches[0] : undefined)
   )?.file;
 }
 
@@ -97,14 +100,14 @@ function readBase(file: string, problems: PlanProblem[]): YamlSource | undefined
 }
 
 /** `parent` is the path of `map` in the plan. */
-function mergeInherited(doc: Document, map: YAMLMap, base: unknown, parent: string): void {
+function mergeInheritedFields(doc: Document, map: YAMLMap, base: unknown, parent: string): void {
   if (!isMapping(base)) return;
   const isWay = /(^system\.(client|prepare|actions\.[^.]+)|\.status)$/.test(parent);
-  const [way, baseWay] = [
+  const [typeField, baseWay] = [
     TYPE_FIELDS.find((one) => map.has(one)),
     TYPE_FIELDS.find((one) => ownProperty(base, one) !== undefined),
   ];
-  if (isWay && way !== undefined && baseWay !== undefined && way !== baseWay) {
+  if (isWay && typeField !== undefined && baseWay !== undefined && typeField !== baseWay) {
     if (ownProperty(base, 'to') !== undefined && !map.has('to')) map.set('to', doc.createNode(base['to']));
     return;
   }
@@ -120,7 +123,7 @@ function mergeInherited(doc: Document, map: YAMLMap, base: unknown, parent: stri
     const node = isAlias(written) ? written.resolve(doc)?.clone() : written;
     if (!isMap(node) || REPLACED_MAPPINGS.includes(field)) continue;
     if (node !== written) map.set(field, Object.assign(node, { anchor: undefined }));
-    mergeInherited(doc, node, value, parent === '' ? field : `${parent}.${field}`);
+    mergeInheritedFields(doc, node, value, parent === '' ? field : `${parent}.${field}`);
   }
 }
 

@@ -13,7 +13,7 @@ export function fieldsToEntry(entry: WrittenEntry): NemesisEntry {
 
 export function entryToFields({ among, ...entry }: NemesisEntry): WrittenEntry {
   return {
-    ...definitionOf(entry.fault).toWritten(entry),
+    ...definitionOf(entry.fault).toPlanFields(entry),
     ...(among && { among }),
     ...toTimingFields(entry.timing),
   } as WrittenEntry;

@@ -18,24 +18,24 @@ import { optionValue } from './option-value.ts';
 import type { CheckName, Plan, PlanWorkload } from './plan.ts';
 import { faultOf } from './schedule-fields.ts';
 import { mapStartup } from './startup-field.ts';
-import { writtenSchema } from '../faults/index.ts';
-import { DEFAULTS, isPlanName, type WellFormed } from './schema.ts';
+import { nemesisEntrySchema } from '../faults/index.ts';
+import { DEFAULTS, isPlanName, type SchemaValidPlan } from './schema.ts';
 import { inlineWorkloadOf, workloadEntryOf } from './workload-entry.ts';
 
 /** Random seeds fit in 31 bits, so that they are short enough to retype. */
 const SEED_RANGE = 2 ** 31;
 
 export function fillInDefaults(
-  wellFormed: WellFormed,
+  wellFormed: SchemaValidPlan,
   file: string,
   { systems, workloads, hosts }: Catalogue,
 ): Plan {
   const { schedule, startup, extends: _, ...plan } = wellFormed;
   const name = plan.name ?? nameOf(file);
-  const { described, extension } = programOf(plan.system, plan.system.name ?? name);
-  const known = entryOfSystem(plan.system, systems[plan.system.name ?? '']);
-  const layout = layoutOf(plan.system, known);
-  const system = known ?? inferredSystemEntry(plan.system);
+  const { spec, extension } = programOf(plan.system, plan.system.name ?? name);
+  const systemEntry = entryOfSystem(plan.system, systems[plan.system.name ?? '']);
+  const layout = layoutOf(plan.system, systemEntry);
+  const system = systemEntry ?? inferredSystemEntry(plan.system);
   const ownOne = inlineWorkloadOf(plan.workload);
   const workload = ownOne
     ? workloadEntryOf(ownWorkload(ownOne))
@@ -47,27 +47,27 @@ export function fillInDefaults(
     ...rest,
     ...(typeof expect === 'string' ? { expect } : { expect: 'invalid', expectedFindings: expect }),
     name,
-    host: hostOf(wellFormed, known, hosts) as Plan['host'],
+    host: hostOf(wellFormed, systemEntry, hosts) as Plan['host'],
     system: {
       name: plan.system.name ?? name,
       nodes: plan.system.nodes ?? system.nodes.default,
       bugs: plan.system.bugs,
       options: optionsOf(system, plan.system.options),
       durations: Object.keys(system.options).filter((name) => system.options[name]!.kind === 'duration'),
-      ...(described && { described }),
+      ...(spec && { described: spec }),
       ...(extension && { extension }),
       ...(layout && { layout }),
       ...(plan.system.args !== undefined && { args: plan.system.args }),
       ...(plan.system.program !== undefined && { program: plan.system.program }),
       ...(plan.system.bin !== undefined && { bin: plan.system.bin }),
-      ...(!described && !extension && plan.system.user !== undefined && { user: plan.system.user }),
+      ...(!spec && !extension && plan.system.user !== undefined && { user: plan.system.user }),
     },
     workload: {
       ...(ownOne ? { name: ownOne.model, own: ownOne } : { name: plan.workload.name! }),
       ...workloadOf(
         plan.workload,
         workload,
-        known ? defaultSupportedWeights(workload, known) : workload.functions,
+        systemEntry ? defaultSupportedWeights(workload, systemEntry) : workload.functions,
       ),
     },
     nemesis: plan.nemesis.map(fieldsToEntry),
@@ -81,29 +81,31 @@ export function fillInDefaults(
     ...(startup && { startup: mapStartup(startup, fieldsToEntry) }),
     seed: plan.seed ?? randomInt(SEED_RANGE),
     // Drop `explore` if the system's module is not loaded, because its option declarations are then unknown.
-    ...(explore && known && { explore: resolveExploration(explore, known.options) }),
+    ...(explore && systemEntry && { explore: resolveExploration(explore, systemEntry.options) }),
   };
 }
 
 /** Returns the isolation level given as `{ transactions: LEVEL }` in `checks`. */
-function isolationLevelIn(checks: WellFormed['checks']): Plan['isolation'] {
+function isolationLevelIn(checks: SchemaValidPlan['checks']): Plan['isolation'] {
   return checks?.flatMap((check) => (typeof check === 'string' ? [] : [check.transactions]))[0];
 }
 
 /** Adds the checks whose settings are present: `isolation` implies `transactions`, for example. */
 function withImpliedChecks(
   checks: Plan['checks'],
-  said: { readonly [check in CheckName]?: unknown },
+  checkSettings: { readonly [check in CheckName]?: unknown },
 ): Plan['checks'] {
-  const more = (Object.keys(said) as CheckName[]).filter((check) => said[check] !== undefined);
-  return [...checks, ...more.filter((check) => !checks.includes(check))];
+  const impliedChecks = (Object.keys(checkSettings) as CheckName[]).filter(
+    (check) => checkSettings[check] !== undefined,
+  );
+  return [...checks, ...impliedChecks.filter((check) => !checks.includes(check))];
 }
 
 /** Infers node count and option types from the plan itself, for a system whose module is not loaded. */
 function inferredSystemEntry({
   nodes = 1,
   options,
-}: WellFormed['system']): Pick<SystemEntry, 'nodes' | 'options'> {
+}: SchemaValidPlan['system']): Pick<SystemEntry, 'nodes' | 'options'> {
   const specs = Object.entries(options).map(([name, value]): [string, OptionSpec] => {
     const about = '';
     if (typeof value === 'boolean') return [name, { about, kind: 'flag', default: value }];
@@ -114,7 +116,7 @@ function inferredSystemEntry({
 }
 
 /** Builds a placeholder entry for a custom workload whose module is not loaded. */
-function workloadAsWritten({ workload: { ops = {} } }: WellFormed): WorkloadEntry {
+function workloadAsWritten({ workload: { ops = {} } }: SchemaValidPlan): WorkloadEntry {
   return {
     functions: ops,
     defaultKeys: 1,
@@ -126,28 +128,28 @@ function workloadAsWritten({ workload: { ops = {} } }: WellFormed): WorkloadEntr
 }
 
 function workloadOf(
-  { name: _, model: _model, functions: _functions, ...given }: WellFormed['workload'],
+  { name: _, model: _model, functions: _functions, ...givenFields }: SchemaValidPlan['workload'],
   { defaultKeys }: WorkloadEntry,
-  usual: WorkloadEntry['functions'],
+  defaultFunctions: WorkloadEntry['functions'],
 ): Omit<PlanWorkload, 'name'> {
-  const { operations } = given;
+  const { operations } = givenFields;
   return {
-    ...given,
-    clients: given.clients ?? (operations ? requiredClientCount(operations) : DEFAULTS.clients),
-    rate: given.rate ?? DEFAULTS.rate,
-    keys: given.keys ?? (operations ? requiredKeyCount(operations) : defaultKeys),
-    ops: given.ops ?? usual,
+    ...givenFields,
+    clients: givenFields.clients ?? (operations ? requiredClientCount(operations) : DEFAULTS.clients),
+    rate: givenFields.rate ?? DEFAULTS.rate,
+    keys: givenFields.keys ?? (operations ? requiredKeyCount(operations) : defaultKeys),
+    ops: givenFields.ops ?? defaultFunctions,
   };
 }
 
 /** Returns the number of clients that the listed operations need. */
 function requiredClientCount(operations: readonly PlanOperation[]): number {
-  return operations.reduce((most, { client }) => Math.max(most, client + 1), 1);
+  return operations.reduce((max, { client }) => Math.max(max, client + 1), 1);
 }
 
 /** Returns the number of keys that the listed operations need: 3 if the highest is `k3`. */
 export function requiredKeyCount(operations: readonly PlanOperation[]): number {
-  return operations.reduce((most, { key = 'k1' }) => Math.max(most, Number(key.slice(1))), 1);
+  return operations.reduce((max, { key = 'k1' }) => Math.max(max, Number(key.slice(1))), 1);
 }
 
 /** Returns the default value of every system option, for running a system without a plan. */
@@ -157,19 +159,19 @@ export function defaultOptions(system: Pick<SystemEntry, 'options'>): OptionValu
 
 function optionsOf(
   { options }: Pick<SystemEntry, 'options'>,
-  given: WellFormed['system']['options'],
+  givenOptions: SchemaValidPlan['system']['options'],
 ): OptionValues {
   return Object.fromEntries(
     Object.entries(options).map(([name, spec]) => [
       name,
-      Object.hasOwn(given, name) ? optionValue(given[name]!, spec) : spec.default,
+      Object.hasOwn(givenOptions, name) ? optionValue(givenOptions[name]!, spec) : spec.default,
     ]),
   );
 }
 
 /** Parses the plan fields of a fault into an entry. Throws if they are invalid. */
 export function nemesisEntry(fields: unknown): NemesisEntry {
-  return fieldsToEntry(writtenSchema.parse(targetingTrigger(fields)));
+  return fieldsToEntry(nemesisEntrySchema.parse(targetingTrigger(fields)));
 }
 
 /** Derives a plan name from the file name, replacing characters that are unsafe in a directory name with `-`. */

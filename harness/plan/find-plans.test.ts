@@ -27,7 +27,7 @@ function createFiles(...names: readonly string[]): void {
     writeFileSync(join(folder, name), name.includes('compose') ? 'services: {}\n' : PLAN);
   }
 }
-const findPlansFor = (...asked: readonly string[]) => findPlans(asked, ['faultline', 'plan']);
+const findPlansFor = (...planArguments: readonly string[]) => findPlans(planArguments, ['faultline', 'plan']);
 
 describe('with no plan named', () => {
   test('the default plan file takes precedence over plans/', () => {
@@ -62,7 +62,7 @@ test('a plan name on the command line refers to a user plan first, then to a bui
   expect(findPlansFor('raft-kv')).toEqual(['plans/raft-kv.yaml']);
 });
 
-test('a missing path is reported instead of matching a built-in plan', () => {
+test('a plan path that does not exist is reported instead of matching a built-in plan', () => {
   expect(findPlansFor('plans/raft-kv.yaml', 'raft-kw')).toEqual(['plans/raft-kv.yaml', 'raft-kw']);
   const hintOf = (file: string) => {
     const loaded = loadPlan(file, {}, catalogue);

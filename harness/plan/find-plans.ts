@@ -16,13 +16,16 @@ const PLANS_FOLDER = 'plans';
 const IDENTIFYING_FIELDS = ['system', 'workload', 'nemesis', 'extends'];
 
 /**
- * Returns the plan files for the arguments in `asked`. Without arguments, returns the first of `usual` (names without
+ * Returns the plan files for the arguments in `planArguments`. Without arguments, returns the first of `defaultNames` (names without
  * an extension) that exists, or else the plans in `plans/`. An argument that matches nothing is returned unchanged, so
  * that `loadPlan` reports the error.
  */
-export function findPlans(asked: readonly string[], usual: readonly string[]): readonly string[] {
-  if (asked.length > 0) return asked.flatMap((one) => filesOf(one));
-  const found = usual.flatMap((name) => findWithExtension(name) ?? []).slice(0, 1);
+export function findPlans(
+  planArguments: readonly string[],
+  defaultNames: readonly string[],
+): readonly string[] {
+  if (planArguments.length > 0) return planArguments.flatMap((one) => filesOf(one));
+  const found = defaultNames.flatMap((name) => findWithExtension(name) ?? []).slice(0, 1);
   return found.length > 0 || kindOf(PLANS_FOLDER) !== 'folder' ? found : plansIn(PLANS_FOLDER);
 }
 
@@ -40,15 +43,18 @@ export function swarmPlanNamed(name: string): string | undefined {
     : all.find((plan) => plan.name === `explore/${name}`)?.file;
 }
 
-function filesOf(asked: string): readonly string[] {
-  const kind = kindOf(asked);
+function filesOf(planArgument: string): readonly string[] {
+  const kind = kindOf(planArgument);
   if (kind === 'folder') {
-    const found = plansIn(asked);
-    return found.length > 0 ? found : [asked];
+    const found = plansIn(planArgument);
+    return found.length > 0 ? found : [planArgument];
   }
-  if (kind !== undefined || YAML_EXTENSION.test(asked)) return [asked];
+  if (kind !== undefined || YAML_EXTENSION.test(planArgument)) return [planArgument];
   return [
-    findWithExtension(asked) ?? findWithExtension(join(PLANS_FOLDER, asked)) ?? shippedPlan(asked) ?? asked,
+    findWithExtension(planArgument) ??
+      findWithExtension(join(PLANS_FOLDER, planArgument)) ??
+      shippedPlan(planArgument) ??
+      planArgument,
   ];
 }
 
@@ -59,10 +65,11 @@ function filesOf(asked: string): readonly string[] {
 function shippedPlan(name: string): string | undefined {
   const all = planNames();
   const exact = all.find((plan) => plan.name === name);
-  const alike = all.filter((plan) => plan.name.endsWith(`/${name}`));
-  const besideSwarms = alike.filter((plan) => !plan.name.startsWith('explore/'));
+  const suffixMatches = all.filter((plan) => plan.name.endsWith(`/${name}`));
+  const besideSwarms = suffixMatches.filter((plan) => !plan.name.startsWith('explore/'));
   const besideViolations = besideSwarms.filter((plan) => !plan.name.includes('/violations/'));
-  return (exact ?? [alike, besideSwarms, besideViolations].find((plans) => plans.length === 1)?.[0])?.file;
+  return (exact ?? [suffixMatches, besideSwarms, besideViolations].find((plans) => plans.length === 1)?.[0])
+    ?.file;
 }
 
 /** Returns the plans directly in `folder`, or those in its subdirectories if there are none. */

@@ -64,9 +64,9 @@ test('escape sequences of a plan, a file name or an option never reach the termi
   const escape = '\u001b]0;owned\u0007\u001b[2J\u009b31m\u202e';
   const text = `system: { name: "${escape}" }\nworkload: { name: kv, "\\e[31m": 1 }\n"${escape}": 2\n`;
   const resolved = resolvePlan(text, `${escape}.yaml`, { set: [`seed=${escape}`, `${escape}=1`] }, catalogue);
-  const shown = 'problems' in resolved ? formatProblems(resolved.problems) : '';
-  expect(shown).toContain('unknown system `\\x1b]0;owned\\x07\\x1b[2J\\x9b31m\\u202e`');
-  expect(shown.replaceAll('\n', '')).not.toMatch(/[\p{Cc}\p{Cf}]/u);
+  const output = 'problems' in resolved ? formatProblems(resolved.problems) : '';
+  expect(output).toContain('unknown system `\\x1b]0;owned\\x07\\x1b[2J\\x9b31m\\u202e`');
+  expect(output.replaceAll('\n', '')).not.toMatch(/[\p{Cc}\p{Cf}]/u);
 });
 
 test('the caret under a plan error is aligned after tabs and escaped characters', () => {
@@ -87,8 +87,8 @@ test('the caret under a plan error is aligned after tabs and escaped characters'
 
 test('plan errors are grouped by file, and their number is limited', () => {
   const problem = { line: undefined, column: undefined, path: '', message: 'file not found' };
-  const many = Array.from({ length: 60 }, (_, i) => ({ ...problem, file: `${i % 2}.yaml` }));
-  const text = formatProblems(many);
+  const manyProblems = Array.from({ length: 60 }, (_, i) => ({ ...problem, file: `${i % 2}.yaml` }));
+  const text = formatProblems(manyProblems);
   expect(text.match(/^error/gm)?.length).toBe(50);
   expect(text.split('\n').at(-2)).toBe('60 errors in 2 files, the first 50 shown; nothing was started');
   expect(formatProblems([])).toBe('');

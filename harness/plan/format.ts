@@ -20,9 +20,9 @@ export function formatProblems(problems: readonly PlanProblem[], paint: Colors =
   if (problems.length === 0) return '';
   const blocks = problems.slice(0, MAX_PROBLEMS).map((problem) => formatProblem(problem, paint));
   const files = new Set(problems.map(({ file }) => file));
-  const where = files.size === 1 ? printableLine(problems[0]!.file) : `${files.size} files`;
+  const location = files.size === 1 ? printableLine(problems[0]!.file) : `${files.size} files`;
   const rest = problems.length > MAX_PROBLEMS ? `, the first ${MAX_PROBLEMS} shown` : '';
-  const total = `${problems.length} error${problems.length === 1 ? '' : 's'} in ${where}${rest}; nothing was started`;
+  const total = `${problems.length} error${problems.length === 1 ? '' : 's'} in ${location}${rest}; nothing was started`;
   return `${[...blocks, paint.bold(total)].join('\n\n')}\n`;
 }
 

@@ -29,11 +29,11 @@ export function guardedWorkload(workload: Workload): Workload {
       if (problem === undefined) return result;
       // The error thrown below ends the run. Ignore a rejection of the promise, so that only one error is reported.
       if (result instanceof Promise) result.catch(() => undefined);
-      const shown =
+      const resultText =
         result instanceof Promise
           ? 'a Promise'
           : inspect(result, { depth: 1, breakLength: Infinity, maxArrayLength: 5 });
-      throw new SetupError(`${subject(method)} returned ${shown}: ${problem}`);
+      throw new SetupError(`${subject(method)} returned ${resultText}: ${problem}`);
     }) as NonNullable<Owner[Method]>;
   const createGenerator = guard(workload, 'generator', checkGenerator);
   return {

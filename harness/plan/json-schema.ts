@@ -15,15 +15,15 @@ export function planJsonSchema(catalogue?: Catalogue) {
     names.set(workload.shape.name, Object.keys(catalogue.workloads));
     names.set(workload.shape.model, Object.keys(models));
   }
-  const roles = Object.values(catalogue?.systems ?? {}).flatMap((known) => known.roles ?? []);
+  const roles = Object.values(catalogue?.systems ?? {}).flatMap((systemEntry) => systemEntry.roles ?? []);
   const schema = z.toJSONSchema(planSchema, {
     io: 'input',
     override: ({ zodSchema, jsonSchema }) => {
-      const known = names.get(zodSchema);
-      if (known !== undefined && zodSchema !== workload.shape.model) {
+      const knownNames = names.get(zodSchema);
+      if (knownNames !== undefined && zodSchema !== workload.shape.model) {
         // Besides the known names, accept the path of a custom module.
-        jsonSchema.anyOf = [{ enum: [...known] }, { type: 'string', pattern: SYSTEM_PATH.source }];
-      } else if (known !== undefined) jsonSchema.enum = [...known];
+        jsonSchema.anyOf = [{ enum: [...knownNames] }, { type: 'string', pattern: SYSTEM_PATH.source }];
+      } else if (knownNames !== undefined) jsonSchema.enum = [...knownNames];
       if (catalogue === undefined || jsonSchema.anyOf === undefined) return;
       // The roles are suggestions, since a plan can define kinds and node names of its own.
       jsonSchema.anyOf = jsonSchema.anyOf.flatMap((one) =>

@@ -13,6 +13,6 @@ test('the plan in the Kubernetes example is valid, and equals the one in the doc
   expect(resolvePlan(plan, '/plan/plan.yaml', {}, await loadCatalogue())).toMatchObject({
     plan: { host: 'attached' },
   });
-  const [, shown = ''] = /```yaml\n([^`]+)```/.exec(readDocument('guides/kubernetes.md')) ?? [];
-  expect(parse(shown)).toEqual({ system: (parse(plan) as { system: unknown }).system });
+  const [, exampleYaml = ''] = /```yaml\n([^`]+)```/.exec(readDocument('guides/kubernetes.md')) ?? [];
+  expect(parse(exampleYaml)).toEqual({ system: (parse(plan) as { system: unknown }).system });
 });

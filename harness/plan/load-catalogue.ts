@@ -45,16 +45,16 @@ export async function loadCatalogue(
   overrides: Overrides = {},
 ): Promise<Catalogue> {
   const drafts = plans.map((plan) => readRawSections(plan, overrides));
-  const ours = await builtInCatalogue(drafts);
+  const builtIns = await builtInCatalogue(drafts);
   const modules = await loadUserModules(drafts);
-  const known = { ...ours.systems, ...modules.systems };
+  const knownSystems = { ...builtIns.systems, ...modules.systems };
   const parts = drafts.map(({ system }) => system);
-  const kinds = parts.map((system) => systemKindOf(system, known));
+  const kinds = parts.map((system) => systemKindOf(system, knownSystems));
   return {
-    ...ours,
-    systems: known,
-    unusable: modules.unusable,
-    workloads: { ...ours.workloads, ...modules.workloads },
+    ...builtIns,
+    systems: knownSystems,
+    moduleLoadErrors: modules.moduleLoadErrors,
+    workloads: { ...builtIns.workloads, ...modules.workloads },
     hosts: { ...allHosts, ...(await unavailableHosts(kinds, { hasImages: parts.some(hasImages) })) },
   };
 }
@@ -65,9 +65,9 @@ export async function catalogueWithoutModules(plan: PlanSource): Promise<Catalog
 }
 
 async function builtInCatalogue(plans: readonly RawSections[]): Promise<Catalogue> {
-  const named = builtInSystemsUsed(plans) ?? Object.keys(systems);
+  const systemNames = builtInSystemsUsed(plans) ?? Object.keys(systems);
   const loaded = await Promise.all(
-    named.map(async (name) => [name, entryOfLoadedSystem((await systems[name]!()).system)] as const),
+    systemNames.map(async (name) => [name, entryOfLoadedSystem((await systems[name]!()).system)] as const),
   );
   const entries = Object.entries(workloads).map(([name, workload]) => [name, entryOfWorkload(workload)]);
   return {
@@ -106,18 +106,18 @@ async function unavailableHosts(
 }
 
 /** `system` is the unvalidated section of a plan. */
-function systemKindOf(system: unknown, known: Catalogue['systems']): SystemKind {
+function systemKindOf(system: unknown, knownSystems: Catalogue['systems']): SystemKind {
   if (ownProperty(system, 'at') !== undefined) return 'running';
   if (ownProperty(system, 'protocol') !== undefined) return 'maelstrom';
-  return describesProgram(system) ? 'programs' : kindOf(known[String(ownProperty(system, 'name'))]);
+  return describesProgram(system) ? 'programs' : kindOf(knownSystems[String(ownProperty(system, 'name'))]);
 }
 
-interface UserModules extends Required<Pick<Catalogue, 'systems' | 'unusable'>> {
+interface UserModules extends Required<Pick<Catalogue, 'systems' | 'moduleLoadErrors'>> {
   readonly workloads: Catalogue['workloads'];
 }
 
 async function loadUserModules(plans: readonly RawSections[]): Promise<UserModules> {
-  const unusable: Record<string, string> = {};
+  const moduleLoadErrors: Record<string, string> = {};
   const loadedAs = async <T>(
     part: 'system' | 'workload',
     load: (path: string) => Promise<T>,
@@ -129,21 +129,21 @@ async function loadUserModules(plans: readonly RawSections[]): Promise<UserModul
         known[path] = await load(path);
       } catch (error) {
         if (!(error instanceof SetupError)) throw error;
-        unusable[path] = error.message;
+        moduleLoadErrors[path] = error.message;
       }
     }
     return known;
   };
   const systems = await loadedAs('system', loadSystemEntry);
   const workloads = await loadedAs('workload', loadWorkloadEntry);
-  return { systems, workloads, unusable };
+  return { systems, workloads, moduleLoadErrors };
 }
 
 async function loadSystemEntry(path: string): Promise<SystemEntry> {
   const system = await loadSystem(path);
-  const wrong = systemProblemText(system);
-  if (wrong === undefined) return entryOfLoadedSystem(system);
-  throw new SetupError(`${systemDisplayPath(path)} exports an invalid \`system\`: ${wrong}`);
+  const problem = systemProblemText(system);
+  if (problem === undefined) return entryOfLoadedSystem(system);
+  throw new SetupError(`${systemDisplayPath(path)} exports an invalid \`system\`: ${problem}`);
 }
 
 async function loadWorkloadEntry(path: string): Promise<WorkloadEntry> {
@@ -152,8 +152,8 @@ async function loadWorkloadEntry(path: string): Promise<WorkloadEntry> {
     return entryOfWorkload(workload);
   } catch (error) {
     if (error instanceof SetupError) throw error;
-    const why = error instanceof Error ? `${error.name}: ${error.message}` : String(error);
-    throw new SetupError(`the generator of ${systemDisplayPath(path)} can't be used: ${why}`);
+    const reason = error instanceof Error ? `${error.name}: ${error.message}` : String(error);
+    throw new SetupError(`the generator of ${systemDisplayPath(path)} can't be used: ${reason}`);
   }
 }
 

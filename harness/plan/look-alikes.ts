@@ -48,7 +48,7 @@ export function lookAlikes(doc: Document, text: string): readonly SyntaxDiagnost
 
 function lookAlikeDiagnostic(start: number, character: string): SyntaxDiagnostic {
   const code = `U+${character.codePointAt(0)!.toString(16).toUpperCase().padStart(4, '0')}`;
-  const [name, plain] = new RegExp(`[${UNICODE_SPACES}]`, 'u').test(character)
+  const [name, asciiReplacement] = new RegExp(`[${UNICODE_SPACES}]`, 'u').test(character)
     ? [character === '\u00a0' ? 'a non-breaking space' : 'an invisible character', 'a plain space']
     : new RegExp(`[${TYPOGRAPHIC_QUOTES}]`, 'u').test(character)
       ? ['a typographic quote', 'a straight quote (" or \')']
@@ -59,6 +59,6 @@ function lookAlikeDiagnostic(start: number, character: string): SyntaxDiagnostic
     start,
     end: start + 1,
     message: `${name} (${code}) is not YAML syntax`,
-    hint: `replace it with ${plain}; such characters are often pasted from web pages or word processors`,
+    hint: `replace it with ${asciiReplacement}; such characters are often pasted from web pages or word processors`,
   };
 }

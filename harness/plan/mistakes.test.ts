@@ -13,13 +13,14 @@ function problemsOf(text: string, overrides: Overrides = {}): string {
   if ('plan' in resolved) return 'a plan';
   return resolved.problems
     .map(({ line, column, option, path, message, expected, hint }) => {
-      const where = option === undefined ? `${line}:${column} ${path}` : `${option}:`;
-      const more = expected !== undefined && !message.includes(expected) ? `\n    expected ${expected}` : '';
-      return `${where} ${message}${more}${hint === undefined ? '' : `\n    ${hint}`}`;
+      const location = option === undefined ? `${line}:${column} ${path}` : `${option}:`;
+      const expectedSuffix =
+        expected !== undefined && !message.includes(expected) ? `\n    expected ${expected}` : '';
+      return `${location} ${message}${expectedSuffix}${hint === undefined ? '' : `\n    ${hint}`}`;
     })
     .join('\n');
 }
-const problemsWithFields = (more: string): string => problemsOf(VALID_PLAN + more);
+const problemsWithFields = (extraYaml: string): string => problemsOf(VALID_PLAN + extraYaml);
 /** Returns a valid plan with this single `nemesis` entry, which starts at line 3, column 10. */
 const problemsWithFault = (entry: string): string => problemsWithFields(`nemesis: [${entry}]\n`);
 
@@ -324,9 +325,9 @@ describe('schedule', () => {
 });
 
 describe('operations', () => {
-  const withOperations = (operations: string, more = ''): string =>
+  const withOperations = (operations: string, extraYaml = ''): string =>
     problemsOf(
-      `system: { name: raft-kv }\nworkload:\n  name: kv\n${more}  operations: ${operations}\ntime: 10s\n`,
+      `system: { name: raft-kv }\nworkload:\n  name: kv\n${extraYaml}  operations: ${operations}\ntime: 10s\n`,
     );
   test.each([
     ['an operation that is not a mapping', '[get]'],

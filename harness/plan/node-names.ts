@@ -16,19 +16,22 @@ export function planTopology({ system }: Pick<Plan, 'system'>): Topology {
 }
 
 /** Like `planTopology`, for a raw and possibly invalid `system` section. Returns undefined if the size is unknown. */
-export function rawTopology(system: unknown, known: SystemEntry | undefined): Topology | undefined {
-  const count = ownProperty(system, 'nodes') ?? known?.nodes.default;
+export function rawTopology(system: unknown, systemEntry: SystemEntry | undefined): Topology | undefined {
+  const count = ownProperty(system, 'nodes') ?? systemEntry?.nodes.default;
   if (typeof count !== 'number' || count < 1) return undefined;
-  return topologyOf(defaultNodeNames(system, Math.min(count, 10 * MAX_NODES)), layoutOf(system, known));
+  return topologyOf(defaultNodeNames(system, Math.min(count, 10 * MAX_NODES)), layoutOf(system, systemEntry));
 }
 
 /** Returns undefined for single processes of one kind that all serve clients. `system` may be parsed or raw. */
-export function layoutOf(system: unknown, known: Pick<SystemEntry, 'shape'> | undefined): Layout | undefined {
-  const shape = known?.shape;
-  const given = ownProperty(system, 'kinds');
-  const hasKinds = shape?.kinds !== undefined && (given !== undefined || shape.needsKinds);
+export function layoutOf(
+  system: unknown,
+  systemEntry: Pick<SystemEntry, 'shape'> | undefined,
+): Layout | undefined {
+  const shape = systemEntry?.shape;
+  const rawKinds = ownProperty(system, 'kinds');
+  const hasKinds = shape?.kinds !== undefined && (rawKinds !== undefined || shape.needsKinds);
   const kinds = Object.entries(shape?.kinds ?? {}).map(([name, { nodes, processes }]) => {
-    const fields = ownProperty(given, name);
+    const fields = ownProperty(rawKinds, name);
     const count = ownProperty(fields, 'nodes');
     const length = typeof count === 'number' ? Math.min(count, MAX_NODES) : nodes.default;
     const prefix = /\d$/.test(name) ? `${name}-` : name;

@@ -44,7 +44,9 @@ export function checkSupportedOperations(
     (word) => !supportsOperation(system, word, workload),
   );
   if (lacks.length === 0) return [];
-  const able = Object.entries(workloads).flatMap(([other, entry]) => (fits(entry) ? [other] : []));
+  const fittingWorkloads = Object.entries(workloads).flatMap(([other, entry]) =>
+    fits(entry) ? [other] : [],
+  );
   const left = Object.entries(defaultSupportedWeights(workload, system)).filter(([, weight]) => weight > 0);
   return [
     {
@@ -53,17 +55,24 @@ export function checkSupportedOperations(
       message: `workload ${inBackticks(String(name))} needs ${lacks.map(inBackticks).join(', ')}, which this system does not support`,
       ...(fits(workload)
         ? { hint: `leave it out: \`ops: { ${left.map(([f, weight]) => `${f}: ${weight}`).join(', ')} }\`` }
-        : { expected: able.length > 0 ? oneOf(able) : 'another system: no workload fits this one' }),
+        : {
+            expected:
+              fittingWorkloads.length > 0
+                ? oneOf(fittingWorkloads)
+                : 'another system: no workload fits this one',
+          }),
     },
   ];
 }
 
 /** Returns the client operations that a run invokes, including the final reads. */
 export function invokedOperations(given: unknown, workload: WorkloadEntry): readonly string[] {
-  const known = operationsInvokedBy(given, workload.functions).filter((f) =>
+  const knownFunctions = operationsInvokedBy(given, workload.functions).filter((f) =>
     Object.hasOwn(workload.functions, f),
   );
-  return [...new Set([...known, ...workload.finalReads].map((f) => clientFunctionName(f, workload)))];
+  return [
+    ...new Set([...knownFunctions, ...workload.finalReads].map((f) => clientFunctionName(f, workload))),
+  ];
 }
 
 /** Returns whether the client supports the operation directly or can emulate it with a transaction. */

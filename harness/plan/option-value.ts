@@ -3,11 +3,12 @@ import type { OptionSpec, OptionValue } from '../../systems/contract.ts';
 import { parseDuration } from '../fields/units.ts';
 
 /** Converts an option value that was already validated. Durations are returned in ms. */
-export function optionValue(given: OptionValue, spec: OptionSpec): OptionValue {
+export function optionValue(givenValue: OptionValue, spec: OptionSpec): OptionValue {
   if (spec.kind === 'duration') {
-    const parsed = parseDuration(given, spec);
+    const parsed = parseDuration(givenValue, spec);
     return 'value' in parsed ? parsed.value : spec.default;
   }
-  if (spec.kind === 'choice' || spec.kind === 'text') return typeof given === 'string' ? given : spec.default;
-  return typeof given === 'string' ? spec.default : given;
+  if (spec.kind === 'choice' || spec.kind === 'text')
+    return typeof givenValue === 'string' ? givenValue : spec.default;
+  return typeof givenValue === 'string' ? spec.default : givenValue;
 }

@@ -47,9 +47,9 @@ export function applyOverrides(
   const settings: OverriddenField[] = [];
   const mistakes: OptionDiagnostic[] = [];
   const apply = (option: string, path: Path, value: unknown): void => {
-    const wrong = setAtPath(doc, path, value);
-    if (wrong === undefined) settings.push({ option, path });
-    else mistakes.push({ option, path, ...wrong });
+    const problem = setAtPath(doc, path, value);
+    if (problem === undefined) settings.push({ option, path });
+    else mistakes.push({ option, path, ...problem });
   };
   for (const text of set) {
     const option = `--set ${text}`;
@@ -90,19 +90,19 @@ function splitSetting(text: string): { readonly path: Path; readonly value: unkn
 function setAtPath(doc: Document, path: Path, value: unknown): OverrideProblem | undefined {
   let parent: unknown = doc.contents;
   for (const [depth, step] of path.entries()) {
-    const above = inBackticks(path.slice(0, depth).join('.'));
-    if (isAlias(parent)) return { message: `${above} is an alias; set the anchored value instead` };
+    const parentPath = inBackticks(path.slice(0, depth).join('.'));
+    if (isAlias(parent)) return { message: `${parentPath} is an alias; set the anchored value instead` };
     if (!isMap(parent) && !isSeq(parent))
-      return { message: `${above} has no fields: it is ${describeFoundValue(valueOf(parent))}` };
+      return { message: `${parentPath} has no fields: it is ${describeFoundValue(valueOf(parent))}` };
     const key = isSeq(parent) ? Number(step) : step;
     if (isSeq(parent) && !(/^\d+$/.test(String(step)) && Number(step) <= parent.items.length)) {
-      const expected = `an index into ${above}, starting at 0, or ${parent.items.length} to append`;
+      const expected = `an index into ${parentPath}, starting at 0, or ${parent.items.length} to append`;
       return { message: `expected ${expected}, found ${describeFoundValue(step)}`, expected };
     }
     const child: unknown = parent.get(key, true);
-    const below = path.slice(depth + 1);
-    if (below.length === 0 || valueOf(child) === null) {
-      const data = nestUnder(below, value);
+    const remainingPath = path.slice(depth + 1);
+    if (remainingPath.length === 0 || valueOf(child) === null) {
+      const data = nestUnder(remainingPath, value);
       if (data === undefined)
         return {
           message: `${inBackticks(path.slice(0, depth + 1).join('.'))} is empty; start with index 0`,

@@ -3,20 +3,20 @@ import { findPlaceholders } from '../programs/template-vars.ts';
 import { didYouMean, inBackticks, type Diagnostic, type Path } from '../fields/diagnostic.ts';
 
 /** Reports unknown `{placeholders}` in a string, or recursively in a list or mapping. */
-export function checkPlaceholders(path: Path, value: unknown, known: readonly string[]): Diagnostic[] {
+export function checkPlaceholders(path: Path, value: unknown, knownNames: readonly string[]): Diagnostic[] {
   if (typeof value === 'string') {
-    const unknown = [...new Set(findPlaceholders(value))].filter((word) => !known.includes(word));
+    const unknown = [...new Set(findPlaceholders(value))].filter((word) => !knownNames.includes(word));
     return unknown.slice(0, 1).map((word) => ({
       path,
       at: 'value',
       message: `unknown placeholder ${inBackticks(`{${word}}`)}`,
-      expected: `one of ${known.map((name) => `{${name}}`).join(', ')}, or {{${word}}} for literal braces`,
-      ...didYouMean(word, known),
+      expected: `one of ${knownNames.map((name) => `{${name}}`).join(', ')}, or {{${word}}} for literal braces`,
+      ...didYouMean(word, knownNames),
     }));
   }
   if (Array.isArray(value))
-    return value.flatMap((inner: unknown, index) => checkPlaceholders([...path, index], inner, known));
-  return entriesOf(value).flatMap(([name, inner]) => checkPlaceholders([...path, name], inner, known));
+    return value.flatMap((inner: unknown, index) => checkPlaceholders([...path, index], inner, knownNames));
+  return entriesOf(value).flatMap(([name, inner]) => checkPlaceholders([...path, name], inner, knownNames));
 }
 
 export function entriesOf(value: unknown): [string, unknown][] {

@@ -45,6 +45,6 @@ function leadingComment(text: string): string {
   const lines = text.split(/\r?\n/);
   const end = lines.findIndex((line) => !line.startsWith('#'));
   const remark = lines.slice(0, end).filter((line) => !line.includes('yaml-language-server'));
-  const said = remark.map((line) => line.replace(/^#\s*/, '')).join(' ');
-  return said.split(/(?<=[.:]) /)[0]!.replace(/[.:]$/, '');
+  const commentText = remark.map((line) => line.replace(/^#\s*/, '')).join(' ');
+  return commentText.split(/(?<=[.:]) /)[0]!.replace(/[.:]$/, '');
 }

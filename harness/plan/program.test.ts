@@ -65,8 +65,8 @@ test("a program's plan is saved completely, and can be run again from its folder
     },
   });
   const folder = resolve('somewhere/results/mine/1');
-  const again = await resolveText(stringifyPlan(plan, folder), resolve(folder, 'plan.yaml'));
-  expect(again).toEqual({ plan });
+  const reloaded = await resolveText(stringifyPlan(plan, folder), resolve(folder, 'plan.yaml'));
+  expect(reloaded).toEqual({ plan });
 });
 
 test('a built-in program keeps its `user` in the run folder', async () => {

@@ -12,14 +12,15 @@ import type { ProgramShape, SystemEntry } from '../fields/catalogue.ts';
 import { ownProperty } from '../fields/diagnostic.ts';
 import { layoutOf } from './node-names.ts';
 import { entriesOf } from './placeholders.ts';
-import type { WellFormed } from './schema.ts';
+import type { SchemaValidPlan } from './schema.ts';
 
 /**
- * Returns the entry for a raw, possibly invalid section. `named` is the entry of the system that the section names,
+ * Returns the entry for a raw, possibly invalid section. `namedEntry` is the entry of the system that the section names,
  * which supplies the defaults unless the section describes a program.
  */
-export function entryOfSystem(system: unknown, named: SystemEntry | undefined): SystemEntry | undefined {
-  if (!describesProgram(system)) return named?.isProgram === true ? extendedEntry(system, named) : named;
+export function entryOfSystem(system: unknown, namedEntry: SystemEntry | undefined): SystemEntry | undefined {
+  if (!describesProgram(system))
+    return namedEntry?.isProgram === true ? extendedEntry(system, namedEntry) : namedEntry;
   if (ownProperty(system, 'protocol') !== undefined) return entryOfMaelstrom(system);
   return extendedEntry(system, {
     nodes: { ...NODE_COUNT_LIMITS, default: countOfNames(system) ?? NODE_COUNT_LIMITS.default },
@@ -34,10 +35,12 @@ export function entryOfSystem(system: unknown, named: SystemEntry | undefined): 
   });
 }
 
-function extendedEntry(system: unknown, named: SystemEntry): SystemEntry {
+function extendedEntry(system: unknown, namedEntry: SystemEntry): SystemEntry {
   // The services of a compose file replace the nodes of a named system.
   const base =
-    ownProperty(system, 'compose') === undefined ? named : { ...named, shape: programShapeOf(system) };
+    ownProperty(system, 'compose') === undefined
+      ? namedEntry
+      : { ...namedEntry, shape: programShapeOf(system) };
   const client = ownProperty(system, 'client');
   const listed = ownProperty(client, 'operations');
   const marks = entriesOf(ownProperty(system, 'marks'));
@@ -85,14 +88,14 @@ function withNodePerMachine(system: unknown, { nodes }: SystemEntry): Partial<Sy
   const machines = ownProperty(system, 'machines');
   if (machines === undefined) return {};
   const count = Array.isArray(machines) ? machines.length : nodes.default;
-  const wanted = Number(ownProperty(system, 'nodes') ?? countOfNames(system) ?? count);
+  const requestedCount = Number(ownProperty(system, 'nodes') ?? countOfNames(system) ?? count);
   // `validate/machines.ts` reports a lack of machines.
   const clamped = (number: number): number => Math.min(Math.max(number, nodes.min), nodes.max);
   return {
     hasMachines: true,
     nodes: {
       min: nodes.min,
-      max: clamped(Math.max(count, wanted || 0)),
+      max: clamped(Math.max(count, requestedCount || 0)),
       default: clamped(countOfNames(system) ?? count),
     },
   };
@@ -141,14 +144,14 @@ export function hasProgramFields(system: unknown): boolean {
 
 /** Returns the program fields as the description of a program named `name`, or as the extension of a named system. */
 export function programOf(
-  system: WellFormed['system'],
+  system: SchemaValidPlan['system'],
   name: string,
-): { readonly described?: ProgramSpec; readonly extension?: PlanProgramFields } {
+): { readonly spec?: ProgramSpec; readonly extension?: PlanProgramFields } {
   if (!hasProgramFields(system)) return {};
   const fields = Object.keys(programFields).filter((field) => Object.hasOwn(system, field));
-  const given = {
+  const givenFields = {
     ...Object.fromEntries(fields.map((field) => [field, ownProperty(system, field)])),
     folder: system.folder ?? '',
   };
-  return describesProgram(system) ? { described: { ...given, name } } : { extension: given };
+  return describesProgram(system) ? { spec: { ...givenFields, name } } : { extension: givenFields };
 }

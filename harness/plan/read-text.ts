@@ -66,10 +66,12 @@ function missingFileHint(file: string): { hint: string } {
     return { hint: `\`${name}\` is a built-in plan: faultline run ${name}` };
   }
   const found = nearest(basename(file), siblingYamlFiles(file));
-  const meant = found === undefined ? nearest(name, shipped) : join(dirname(file), found);
+  const suggestion = found === undefined ? nearest(name, shipped) : join(dirname(file), found);
   return {
     hint:
-      meant === undefined ? '`faultline list plans` shows the built-in plans' : `did you mean \`${meant}\`?`,
+      suggestion === undefined
+        ? '`faultline list plans` shows the built-in plans'
+        : `did you mean \`${suggestion}\`?`,
   };
 }
 

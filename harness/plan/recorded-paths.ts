@@ -18,10 +18,10 @@ export function withCurrentPaths(text: string, file: string): string {
   if (doc.errors.length > 0) return text;
   const moved = (value: string): string => withFolderReplaced(value, project.path, root);
   visit(doc, {
-    Scalar(key, scalar, above) {
+    Scalar(key, scalar, ancestors) {
       if (key === 'key' || typeof scalar.value !== 'string') return;
       const isRelative =
-        scalar.value.startsWith('../') && RELATIVE_FIELDS.includes(String(above.findLast(isPair)?.key));
+        scalar.value.startsWith('../') && RELATIVE_FIELDS.includes(String(ancestors.findLast(isPair)?.key));
       const path = moved(isRelative ? resolve(project.runFolder, scalar.value) : scalar.value);
       if (!isRelative || existsSync(path) || !existsSync(resolve(dirname(file), scalar.value)))
         scalar.value = path;

@@ -60,8 +60,8 @@ function unionName(alternatives: readonly FieldSchema[]): string {
 }
 
 function objectName(field: FieldSchema): string {
-  const [only, ...others] = Object.keys(field.properties ?? {});
-  if (only !== undefined && others.length === 0) return `\`{ ${only}: … }\``;
+  const [firstName, ...others] = Object.keys(field.properties ?? {});
+  if (firstName !== undefined && others.length === 0) return `\`{ ${firstName}: … }\``;
   const values = field.additionalProperties;
   return typeof values === 'object' ? `mapping of name to ${typeName(values)}` : 'mapping';
 }

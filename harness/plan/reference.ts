@@ -30,12 +30,12 @@ This page lists every field of a plan. It is generated from the schema that vali
 export function planReference(): string {
   const plan: FieldSchema = planJsonSchema();
   const fields = propertiesOf(plan);
-  const documented: DocumentedFields = new Map();
+  const documentedFields: DocumentedFields = new Map();
   return `${[
     INTRODUCTION,
     '## Top-level fields',
     fieldList(fields, plan),
-    ...fields.flatMap(([name, field]) => sectionsFor(name, field, '##', documented)),
+    ...fields.flatMap(([name, field]) => sectionsFor(name, field, '##', documentedFields)),
   ].join('\n\n')}\n`;
 }
 
@@ -47,7 +47,7 @@ function sectionsFor(
   path: string,
   field: FieldSchema,
   level: string,
-  documented: DocumentedFields,
+  documentedFields: DocumentedFields,
 ): string[] {
   const heading = `${level} \`${path}\``;
   const faults = alternativesOf(fieldOf(field.items));
@@ -57,7 +57,7 @@ function sectionsFor(
     (candidate) => candidate.properties !== undefined && !isRange(candidate),
   );
   if (mapping === undefined) return [];
-  const { fields, references } = withoutRepeats(path, propertiesOf(mapping), documented);
+  const { fields, references } = withoutRepeats(path, propertiesOf(mapping), documentedFields);
   // The requests of an HTTP client all have the same fields, so those are documented once.
   const children = groupBy(fields, ([name, child]) => JSON.stringify(child.properties) ?? name);
   return [
@@ -66,7 +66,12 @@ function sectionsFor(
     [fieldList(fields, mapping), ...references].filter((text) => text !== '').join('\n'),
     ...children.flatMap((group) => {
       const [name, child] = group[0]!;
-      return sectionsFor(`${path}.${group.length > 2 ? '<operation>' : name}`, child, '###', documented);
+      return sectionsFor(
+        `${path}.${group.length > 2 ? '<operation>' : name}`,
+        child,
+        '###',
+        documentedFields,
+      );
     }),
   ];
 }
@@ -75,10 +80,10 @@ function sectionsFor(
 function withoutRepeats(
   path: string,
   all: readonly [string, FieldSchema][],
-  documented: DocumentedFields,
+  documentedFields: DocumentedFields,
 ): { fields: [string, FieldSchema][]; references: string[] } {
   const keyOf = ([name, field]: [string, FieldSchema]): string => JSON.stringify([name, field]);
-  const sectionOf = (entry: [string, FieldSchema]): string | undefined => documented.get(keyOf(entry));
+  const sectionOf = (entry: [string, FieldSchema]): string | undefined => documentedFields.get(keyOf(entry));
   // A reference to a single field would be no shorter than the field.
   const repeats = groupBy(
     all.filter((entry) => sectionOf(entry) !== undefined),
@@ -93,7 +98,7 @@ function withoutRepeats(
     );
   });
   const fields = all.filter((entry) => !repeats.flat().includes(entry));
-  for (const entry of fields) if (sectionOf(entry) === undefined) documented.set(keyOf(entry), path);
+  for (const entry of fields) if (sectionOf(entry) === undefined) documentedFields.set(keyOf(entry), path);
   return { fields, references };
 }
 
@@ -114,7 +119,7 @@ function faultSections(faults: readonly FieldSchema[]): string[] {
     ...faults.flatMap((fault) => {
       const type = fieldOf(fault.properties?.['fault']);
       const fields = propertiesOf(fault).filter(([name]) => name !== 'fault');
-      const own = fields.filter((entry) => !sharedKeys.has(sharedKey(entry)));
+      const ownFields = fields.filter((entry) => !sharedKeys.has(sharedKey(entry)));
       const inherited = fields
         .filter((entry) => sharedKeys.has(sharedKey(entry)))
         .flatMap(([name, field]) => {
@@ -126,7 +131,7 @@ function faultSections(faults: readonly FieldSchema[]): string[] {
       return [
         `### \`fault: ${String(type.const)}\``,
         wrapLines(asSentence(type.description ?? '') + summary, ''),
-        ...(own.length === 0 ? [] : [fieldList(own, fault)]),
+        ...(ownFields.length === 0 ? [] : [fieldList(ownFields, fault)]),
       ];
     }),
   ];

@@ -428,7 +428,7 @@ test.each<[string, number, number, number]>([
   },
 );
 
-describe('less time than the plan was written for', () => {
+describe('a run that --time shortens', () => {
   const LATE = `${MINIMAL_PLAN}time: 30s
 nemesis:
   - { fault: partition, every: 5s, for: 2s }

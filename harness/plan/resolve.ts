@@ -160,15 +160,15 @@ function sortByPosition(problems: readonly PlanProblem[]): PlanProblem[] {
 
 /** Treats an empty `nemesis:` as `nemesis: []`, so that all items of a list can be commented out. */
 function withEmptyNemesisList(data: unknown): unknown {
-  const without = (value: unknown, ...fields: string[]): unknown => {
+  const omitFields = (value: unknown, ...fields: string[]): unknown => {
     if (typeof value !== 'object' || value === null || Array.isArray(value)) return value;
     return Object.fromEntries(
       Object.entries(value).filter(([key, inner]) => inner !== null || !fields.includes(key)),
     );
   };
-  const plan = without(data, 'nemesis', 'schedule');
+  const plan = omitFields(data, 'nemesis', 'schedule');
   const system = ownProperty(plan, 'system');
-  return system === undefined ? plan : { ...(plan as object), system: without(system, 'bugs', 'options') };
+  return system === undefined ? plan : { ...(plan as object), system: omitFields(system, 'bugs', 'options') };
 }
 
 /** Applies the defaults that depend on other fields of a fault, in `nemesis` and in the phases of `startup`. */

@@ -15,12 +15,12 @@ import { momentOf, toMomentFields } from '../faults/moment-fields.ts';
  */
 export function scheduledFault({ at, until, on, effect }: ScheduledFault): ScheduledFault {
   const start = nanoseconds(at);
-  const face = definitionOf(effect.fault);
+  const definition = definitionOf(effect.fault);
   return {
     at: start,
     until: nanoseconds(Math.max(start, until)),
     ...(on && { on }),
-    effect: face.toEffect(face.toScheduled(effect)),
+    effect: definition.toEffect(definition.toScheduleFields(effect)),
   };
 }
 
@@ -31,6 +31,6 @@ export function faultOf(entry: ScheduledEntry): ScheduledFault {
 }
 
 export function writtenFault({ at, until, on, effect }: ScheduledFault): ScheduledEntry {
-  const when = { at, ...(on && { on: toMomentFields(on) }), for: nanoseconds(until - at) };
-  return { ...when, ...definitionOf(effect.fault).toScheduled(effect) } as ScheduledEntry;
+  const timing = { at, ...(on && { on: toMomentFields(on) }), for: nanoseconds(until - at) };
+  return { ...timing, ...definitionOf(effect.fault).toScheduleFields(effect) } as ScheduledEntry;
 }

@@ -7,7 +7,7 @@ import { GUARD_KINDS } from '../../checkers/leases/guard.ts';
 import { DELIVERY_GUARANTEES } from '../../checkers/streams/stream.ts';
 import { REQUESTABLE_LEVELS } from '../../checkers/transactions/levels.ts';
 import { commandLine } from '../programs/command-line.ts';
-import { scheduledSchema, writtenSchema } from '../faults/index.ts';
+import { scheduleEntrySchema, nemesisEntrySchema } from '../faults/index.ts';
 import { programFields } from '../programs/fields.ts';
 import { branchesSchema } from './branches-field.ts';
 import { startupSchema } from './startup-field.ts';
@@ -59,7 +59,7 @@ const checkSchema = z.union([
   fields({ transactions: z.enum(REQUESTABLE_LEVELS).describe('The required isolation level.') }),
 ]);
 
-const seedSchemaFor = (what: string) => count(0, MAX_SEED).optional().describe(`Seed for ${what}.`);
+const seedSchemaFor = (purpose: string) => count(0, MAX_SEED).optional().describe(`Seed for ${purpose}.`);
 
 const SIGNATURE_EXPECTATION = "a signature in quotes, such as 'set: lost element'";
 
@@ -164,12 +164,12 @@ export const planSchema = fields({
       .describe('An explicit list of timed operations that replaces generated ones.'),
   }).describe('The operations that clients invoke.'),
   nemesis: z
-    .array(writtenSchema, { error: 'a list of faults' })
+    .array(nemesisEntrySchema, { error: 'a list of faults' })
     .max(MAX_LANES, { error: `at most ${MAX_LANES} faults` })
     .prefault([])
     .describe('Faults to inject. Each entry has its own timer, so faults can overlap.'),
   schedule: z
-    .array(scheduledSchema, { error: 'a list of faults with their times' })
+    .array(scheduleEntrySchema, { error: 'a list of faults with their times' })
     .optional()
     .describe('Faults at exact times on exact nodes and links. Replaces `nemesis`.'),
   startup: startupSchema.optional(),
@@ -324,5 +324,5 @@ export const planSchema = fields({
 }).describe('A Faultline plan: the system under test, a workload, faults and the expected verdict.');
 
 /** A plan that passed schema validation but has not been checked against the catalogue. */
-export type WellFormed = z.output<typeof planSchema>;
+export type SchemaValidPlan = z.output<typeof planSchema>;
 export type SchemaValidExploration = z.output<typeof exploreSchema>;

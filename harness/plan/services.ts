@@ -34,14 +34,14 @@ export function withServices(data: unknown, { isForReading }: Catalogue): Servic
   const listed = [composeFields.jobs.safeParse(system['jobs']).data ?? []].flat();
   const jobs = jobsOf(project.services, listed);
   const services = project.services.filter((service) => !jobs.includes(service));
-  const given = system['kinds'];
-  const mistakes = checkNames(listed, given, project.services, jobs);
+  const rawKinds = system['kinds'];
+  const mistakes = checkNames(listed, rawKinds, project.services, jobs);
   if (services.length === 0)
     mistakes.push({ path: ['system', 'compose'], at: 'value', message: 'every service is a one-time job' });
-  if (given !== undefined && !isMapping(given)) return { ...unchanged, mistakes };
+  if (rawKinds !== undefined && !isMapping(rawKinds)) return { ...unchanged, mistakes };
   const kinds = services.map((service) => [
     service.kind,
-    withDefaultNodeNames(service, ownProperty(given, service.kind) ?? {}),
+    withDefaultNodeNames(service, ownProperty(rawKinds, service.kind) ?? {}),
   ]);
   return {
     data: { ...(data as object), system: { ...system, kinds: Object.fromEntries(kinds) } },
@@ -64,14 +64,15 @@ function checkNames(
   services: readonly Service[],
   jobs: readonly Service[],
 ): Diagnostic[] {
-  const known = services.map(({ kind }) => kind);
+  const serviceKinds = services.map(({ kind }) => kind);
   return [
     ...listed
-      .filter((name) => !known.includes(kindOf(name)))
-      .map((name) => unknownWord(['system', 'jobs'], 'service', name, known)),
+      .filter((name) => !serviceKinds.includes(kindOf(name)))
+      .map((name) => unknownWord(['system', 'jobs'], 'service', name, serviceKinds)),
     ...entriesOf(kinds).flatMap(([name]): Diagnostic[] => {
       const path = ['system', 'kinds', name];
-      if (!known.includes(name)) return [{ ...unknownWord(path, 'service', name, known), at: 'name' }];
+      if (!serviceKinds.includes(name))
+        return [{ ...unknownWord(path, 'service', name, serviceKinds), at: 'name' }];
       if (!jobs.some(({ kind }) => kind === name)) return [];
       return [{ path, at: 'name', message: `${inBackticks(name)} is a one-time job, so it has no nodes` }];
     }),

@@ -1,6 +1,6 @@
 /** The first validation pass: runs the schema and converts its issues to readable errors. */
 import type { z } from 'zod';
-import { faultDefinitions, scheduledSchema, writtenSchema } from '../faults/index.ts';
+import { faultDefinitions, scheduleEntrySchema, nemesisEntrySchema } from '../faults/index.ts';
 import {
   didYouMean,
   missingField,
@@ -13,7 +13,7 @@ import {
   type Path,
 } from '../fields/diagnostic.ts';
 import { nearest } from '../fields/nearest.ts';
-import { planSchema, type WellFormed } from './schema.ts';
+import { planSchema, type SchemaValidPlan } from './schema.ts';
 
 type Issue = z.core.$ZodIssue;
 
@@ -31,7 +31,7 @@ const KINDS: { readonly [field: string]: string } = {
 };
 
 export function checkShape(data: unknown): {
-  readonly plan: WellFormed | undefined;
+  readonly plan: SchemaValidPlan | undefined;
   readonly mistakes: Diagnostic[];
 } {
   const parsed = planSchema.safeParse(data);
@@ -59,7 +59,7 @@ function unknownFaultIssues(data: unknown): Issue[] {
       return parsed.success ? [] : parsed.error.issues.map((issue) => prefixPath([field, index], issue));
     });
   };
-  return [...behind('nemesis', writtenSchema), ...behind('schedule', scheduledSchema)];
+  return [...behind('nemesis', nemesisEntrySchema), ...behind('schedule', scheduleEntrySchema)];
 }
 
 function diagnosticsOf(issue: Issue, data: unknown): Diagnostic[] {
@@ -107,13 +107,13 @@ function prefixPath(path: readonly PropertyKey[], issue: Issue): Issue {
   return { ...issue, path: [...path, ...issue.path] };
 }
 
-function unknownField(path: Path, field: string, known: readonly string[]): Diagnostic {
+function unknownField(path: Path, field: string, knownNames: readonly string[]): Diagnostic {
   return {
     path,
     at: 'name',
     message: `unknown field ${inBackticks(field)}`,
-    expected: oneOf(known),
-    ...didYouMean(field, known),
+    expected: oneOf(knownNames),
+    ...didYouMean(field, knownNames),
   };
 }
 

@@ -31,12 +31,12 @@ interface Rescheduling {
 export function scaleFaultStarts(data: unknown, planned: unknown): RescheduledPlan {
   const [time, before] = [parseDurationMs(ownProperty(data, 'time')), parseDurationMs(planned)];
   if (time === undefined || before === undefined || time >= before || time === 0) return { data };
-  const sooner = (ms: number): string => formatDuration(Math.floor((ms * time) / before));
+  const scaleTime = (ms: number): string => formatDuration(Math.floor((ms * time) / before));
 
-  const drawn = (entry: unknown): Rescheduling => {
+  const rescheduleEntry = (entry: unknown): Rescheduling => {
     const first = firstStart(entry);
     if (first === undefined || first >= before) return { entry, isLate: false };
-    const begin = sooner(first);
+    const begin = scaleTime(first);
     return { entry, isLate: first >= time, begin, fields: { after: begin } };
   };
   const listed = (entry: unknown): Rescheduling => {
@@ -45,11 +45,11 @@ export function scaleFaultStarts(data: unknown, planned: unknown): RescheduledPl
       parseDurationMs(ownProperty(entry, 'for')),
     ];
     if (at === undefined || lasts === undefined || at + lasts > before) return { entry, isLate: false };
-    const begin = sooner(at);
-    return { entry, isLate: at + lasts > time, begin, fields: { at: begin, for: sooner(lasts) } };
+    const begin = scaleTime(at);
+    return { entry, isLate: at + lasts > time, begin, fields: { at: begin, for: scaleTime(lasts) } };
   };
   const moves = {
-    nemesis: listField(data, 'nemesis').map(drawn),
+    nemesis: listField(data, 'nemesis').map(rescheduleEntry),
     schedule: listField(data, 'schedule').map(listed),
   };
   const all = [...moves.nemesis, ...moves.schedule];

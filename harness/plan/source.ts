@@ -55,17 +55,17 @@ export function parseYaml(text: string): YamlParseResult {
 }
 
 function parseOnce(text: string): YamlParseResult {
-  const whole = { start: 0, end: 0 };
+  const emptyRange = { start: 0, end: 0 };
   if (text.length > MAX_CHARS) {
     const message = `a plan has at most ${MAX_CHARS} characters, this has ${text.length}`;
-    return { mistakes: [{ ...whole, message }] };
+    return { mistakes: [{ ...emptyRange, message }] };
   }
   const tokens = tokensOf(text);
   const { depth, fields } = measureDepthAndFields(tokens ?? []);
   if (tokens === undefined || depth > MAX_DEPTH)
-    return { mistakes: [{ ...whole, message: `nested more than ${MAX_DEPTH} levels deep` }] };
+    return { mistakes: [{ ...emptyRange, message: `nested more than ${MAX_DEPTH} levels deep` }] };
   if (fields > MAX_FIELDS)
-    return { mistakes: [{ ...whole, message: `a mapping of more than ${MAX_FIELDS} fields` }] };
+    return { mistakes: [{ ...emptyRange, message: `a mapping of more than ${MAX_FIELDS} fields` }] };
   const doc = documentOf(tokens, text.length);
   const mistakes = [...doc.errors, ...doc.warnings].map((error) => syntaxDiagnostic(error, text));
   // After any error other than a duplicate key, the parsed document may not be what the author intended.

@@ -1,7 +1,7 @@
 /** The plan's `startup`: faults that are injected before the workload begins. */
 import { z } from 'zod';
 import type { FaultName, NemesisEntry } from '../../nemesis/faults.ts';
-import { writtenSchema } from '../faults/index.ts';
+import { nemesisEntrySchema } from '../faults/index.ts';
 import { fields, MAX_LANES } from '../fields/fields.ts';
 import { STARTUP_PHASES, type StartupPhase } from '../hosts/host.ts';
 
@@ -13,7 +13,7 @@ export const STARTUP_MS = 10_000;
 export const STARTUP_FAULTS: readonly FaultName[] = ['partition', 'pause', 'delay', 'packet'];
 
 const faultListSchema = z
-  .array(writtenSchema, { error: 'a list of faults' })
+  .array(nemesisEntrySchema, { error: 'a list of faults' })
   .max(MAX_LANES, { error: `at most ${MAX_LANES} faults` })
   .optional();
 

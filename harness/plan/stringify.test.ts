@@ -227,7 +227,7 @@ onViolation: continue
 `);
 });
 
-test('a name that looks like a number is written as a string', () => {
+test('a printed plan keeps a name that looks like a number as a string', () => {
   expect(stringifyPlan({ ...plan, name: '42' })).toMatch(/^name: "42"$/m);
 });
 
@@ -259,7 +259,7 @@ const targetArbitrary = fc.oneof(
 );
 const offsetArbitrary = fc
   .tuple(durationArbitrary(-5000, 5000), durationArbitrary(1, 5000))
-  .map(([min, more]) => ({ min, max: Math.round((min + more) * 1000) / 1000 }));
+  .map(([min, width]) => ({ min, max: Math.round((min + width) * 1000) / 1000 }));
 const nemesisEntryArbitrary: fc.Arbitrary<NemesisEntry> = fc.oneof(
   fc.record({
     fault: fc.constant('partition' as const),
@@ -364,14 +364,14 @@ const scheduledFaultArbitrary = fc
         duplicate: fc.constant(0),
         reorder: fc.constantFrom(0, 0.05, 1),
       }),
-      nodesArbitrary.chain((some) =>
+      nodesArbitrary.chain((nodes) =>
         fc.record({
           fault: fc.constant('clock' as const),
           about: descriptionArbitrary,
-          nodes: fc.constant(some),
+          nodes: fc.constant(nodes),
           skews: fc
             .tuple(fc.integer({ min: -5000, max: 5000 }), fc.double({ min: 0.5, max: 2, noNaN: true }))
-            .map(([offset, rate]) => Object.fromEntries(some.map((node) => [node, { offset, rate }]))),
+            .map(([offset, rate]) => Object.fromEntries(nodes.map((node) => [node, { offset, rate }]))),
           period: durationArbitrary(0, 100),
         }),
       ),

@@ -12,7 +12,7 @@ import { entryToFields } from './fault-fields.ts';
 import { writtenHolds } from './holds-field.ts';
 import type { Plan } from './plan.ts';
 import { writtenFault } from './schedule-fields.ts';
-import { planSchema, type WellFormed } from './schema.ts';
+import { planSchema, type SchemaValidPlan } from './schema.ts';
 import { mapStartup } from './startup-field.ts';
 import { formatDuration } from '../fields/units.ts';
 
@@ -33,20 +33,20 @@ const FLOW_STYLE_FIELDS = [
 
 /** `folder` is the destination directory; module paths are made relative to it. */
 export function stringifyPlan(plan: Plan, folder?: string): string {
-  const { durations, described, extension, layout, launches: _, ...given } = plan.system;
-  const placed = (path: string): string => (folder === undefined ? path : systemPathFor(path, folder));
+  const { durations, described, extension, layout, launches: _, ...givenFields } = plan.system;
+  const relocatePath = (path: string): string => (folder === undefined ? path : systemPathFor(path, folder));
   const { compose } = described ?? extension ?? {};
   const system = {
-    ...given,
-    name: placed(given.name),
-    ...(given.program !== undefined && { program: placed(given.program) }),
-    ...(given.bin !== undefined && { bin: placed(given.bin) }),
-    ...(extension && { ...extension, folder: placed(extension.folder) }),
-    ...(described && { ...described, name: given.name, folder: placed(described.folder) }),
-    ...(compose !== undefined && { compose: [compose].flat().map(placed) }),
+    ...givenFields,
+    name: relocatePath(givenFields.name),
+    ...(givenFields.program !== undefined && { program: relocatePath(givenFields.program) }),
+    ...(givenFields.bin !== undefined && { bin: relocatePath(givenFields.bin) }),
+    ...(extension && { ...extension, folder: relocatePath(extension.folder) }),
+    ...(described && { ...described, name: givenFields.name, folder: relocatePath(described.folder) }),
+    ...(compose !== undefined && { compose: [compose].flat().map(relocatePath) }),
   };
   const withPlacedRelease = <Entry extends { readonly fault: string }>(entry: Entry): Entry =>
-    entry.fault === 'upgrade' && 'to' in entry ? { ...entry, to: placed(String(entry.to)) } : entry;
+    entry.fault === 'upgrade' && 'to' in entry ? { ...entry, to: relocatePath(String(entry.to)) } : entry;
   const options = Object.fromEntries(
     Object.entries(system.options).map(([name, value]) => [
       name,
@@ -55,14 +55,14 @@ export function stringifyPlan(plan: Plan, folder?: string): string {
   );
   const { name, own, ops, rate, burst, operations, ...workload } = plan.workload;
   // The key order here is the order in the output.
-  const written: WellFormed = {
+  const written: SchemaValidPlan = {
     name: plan.name,
     system: { ...system, bugs: [...system.bugs], options },
     host: plan.host,
     sim: plan.sim,
     ...(plan.network && { network: plan.network }),
     workload: {
-      ...(own ? { model: own.model, functions: { ...own.functions } } : { name: placed(name) }),
+      ...(own ? { model: own.model, functions: { ...own.functions } } : { name: relocatePath(name) }),
       ...workload,
       ...(operations ? { operations: [...operations] } : { rate, ...(burst && { burst }), ops: { ...ops } }),
     },
@@ -115,8 +115,8 @@ export function stringifyPlan(plan: Plan, folder?: string): string {
       if (['explore', 'functions'].includes(String(key)) && isMap(value))
         for (const field of value.items) if (isCollection(field.value)) field.value.flow = true;
     },
-    Map: (_, map, above) => {
-      if (isSeq(above.at(-1))) map.flow = true;
+    Map: (_, map, ancestors) => {
+      if (isSeq(ancestors.at(-1))) map.flow = true;
     },
   });
   return doc.toString({ lineWidth: 0 });

@@ -7,8 +7,8 @@ import { resolvePlan } from './resolve.ts';
 
 const catalogue = await loadCatalogue();
 
-function resolveWith(more: string, workload = 'list-append') {
-  const text = `system: { name: txn-kv }\nworkload: { name: ${workload} }\n${more}`;
+function resolveWith(extraYaml: string, workload = 'list-append') {
+  const text = `system: { name: txn-kv }\nworkload: { name: ${workload} }\n${extraYaml}`;
   const result = resolvePlan(text, 'p.yaml', {}, catalogue);
   if ('plan' in result) return { checks: result.plan.checks, isolation: result.plan.isolation };
   return result.problems.map(({ path, message }) => `${path}: ${message}`);
@@ -33,8 +33,8 @@ test.each([
     'checks: [{ transactions: serializable }]\nisolation: causal',
     /already set to `causal`/,
   ],
-])('in a transactional plan, %s is an error', (_, more, said) => {
-  expect(resolveWith(more)).toEqual([expect.stringMatching(said)]);
+])('in a transactional plan, %s is an error', (_, extraYaml, expectedMessage) => {
+  expect(resolveWith(extraYaml)).toEqual([expect.stringMatching(expectedMessage)]);
 });
 
 test('the bank workload uses transactions if the client has no transfer', () => {

@@ -61,34 +61,34 @@ const workloadShape = z
 export function validateUserWorkload(name: string, exported: unknown): Workload | { readonly wrong: string } {
   const read = workloadShape.safeParse(exported);
   if (read.success) return guardedWorkload(withWorkloadDefaults(name, exported as UserWorkload));
-  const wrong = read.error.issues.map(
+  const problems = read.error.issues.map(
     ({ path, message }) => `${['workload', ...path].join('.')}: ${message}`,
   );
-  return { wrong: wrong.join('; ') };
+  return { wrong: problems.join('; ') };
 }
 
-function withWorkloadDefaults(name: string, given: UserWorkload): Workload {
+function withWorkloadDefaults(name: string, givenWorkload: UserWorkload): Workload {
   const {
     model,
     checks = model === undefined ? [] : (['linearizable'] as const),
     generator: _,
     ...rest
-  } = given;
-  const known = typeof model === 'string' ? models[model]!.make() : model && userModel(model);
+  } = givenWorkload;
+  const resolvedModel = typeof model === 'string' ? models[model]!.make() : model && userModel(model);
   return {
     about: 'custom workload',
     defaultKeys: 3,
-    needs: Object.keys(given.functions).map((f) => given.words?.[f] ?? f),
-    toClient: ({ f, ...invocation }) => ({ ...invocation, f: given.words?.[f] ?? f }),
+    needs: Object.keys(givenWorkload.functions).map((f) => givenWorkload.words?.[f] ?? f),
+    toClient: ({ f, ...invocation }) => ({ ...invocation, f: givenWorkload.words?.[f] ?? f }),
     fromClient: (_, completion) => completion,
     ...rest,
-    checks: [...new Set([...checks, ...(given.check ? (['workload'] as const) : [])])],
-    ...(given.check && { check: given.check.bind(given) }),
+    checks: [...new Set([...checks, ...(givenWorkload.check ? (['workload'] as const) : [])])],
+    ...(givenWorkload.check && { check: givenWorkload.check.bind(givenWorkload) }),
     name,
-    ...(known && { model: known }),
+    ...(resolvedModel && { model: resolvedModel }),
     generator(options, random) {
-      const weights = new Weights(options.ops, Object.keys(given.functions));
-      return given.generator({ ...options, drawFunction: () => weights.draw(random) }, random);
+      const weights = new Weights(options.ops, Object.keys(givenWorkload.functions));
+      return givenWorkload.generator({ ...options, drawFunction: () => weights.draw(random) }, random);
     },
   };
 }

@@ -15,19 +15,21 @@ export function workloadEntryOf(workload: Workload): WorkloadEntry {
     object: objectTypeOf(workload),
     hasModel: workload.model !== undefined,
     finalReads: finalReadsOf(workload),
-    withArgument: withArgument(workload),
+    operationsWithArgument: withArgument(workload),
   };
 }
 
 /** Returns the workload defined in a raw `workload` section, or undefined if there is no valid definition. */
 export function inlineWorkloadOf(workload: unknown): OwnWorkload | undefined {
-  const [model, given] = [ownProperty(workload, 'model'), ownProperty(workload, 'functions')];
+  const [model, rawFunctions] = [ownProperty(workload, 'model'), ownProperty(workload, 'functions')];
   if (typeof model !== 'string' || lookup(models, model) === undefined) return undefined;
-  if (given === undefined) return { model, functions: defaultFunctions(model) };
-  const read = z.safeParse(ownFunctionsSchema, given);
+  if (rawFunctions === undefined) return { model, functions: defaultFunctions(model) };
+  const read = z.safeParse(ownFunctionsSchema, rawFunctions);
   if (!read.success) return undefined;
-  const known = Object.entries(read.data).filter(([f]) => Object.hasOwn(models[model]!.functions, f));
-  return known.length === 0 ? undefined : { model, functions: Object.fromEntries(known) };
+  const knownFunctions = Object.entries(read.data).filter(([f]) =>
+    Object.hasOwn(models[model]!.functions, f),
+  );
+  return knownFunctions.length === 0 ? undefined : { model, functions: Object.fromEntries(knownFunctions) };
 }
 
 export function entryOfPlan({ name, own }: PlanWorkload, { workloads }: Catalogue): WorkloadEntry {

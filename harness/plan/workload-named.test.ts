@@ -40,8 +40,8 @@ test('a workload module generates the operations, and its model checks them', as
   const right = await simulate(await planOf('./own-stack'));
   expect(right.verdict, JSON.stringify(right.checks)).toBe('valid');
   expect(right.ops).toBeGreaterThan(200);
-  const wrong = await simulate(await planOf('./own-stack', 'oldest-first'));
-  const found = wrong.checks.find(({ checker }) => checker === 'linearizable');
+  const buggyRun = await simulate(await planOf('./own-stack', 'oldest-first'));
+  const found = buggyRun.checks.find(({ checker }) => checker === 'linearizable');
   expect(found).toMatchObject({
     verdict: 'invalid',
     summary: expect.stringMatching(/no valid order allows pop → \d+ /) as string,
@@ -69,7 +69,7 @@ describe('a module that exports no valid workload', () => {
       'workload.model: expected the name of a model',
     ],
     [
-      'nothing to judge by',
+      'neither a model nor a check',
       'export const workload = { functions: { a: 1 }, generator() {} };',
       'workload.model: expected a model, a `check` function',
     ],

@@ -5,24 +5,24 @@ import { SENTINEL_PORT } from '../../systems/programs/redis-sentinel/route.ts';
 import type { ClientFields } from './fields.ts';
 import { dialectOf } from './sql-client.ts';
 
-/** Returns the port on which `node` serves what it would serve on `usual` by default. */
-export type PortOf = (node: NodeId, usual: number) => number;
+/** Returns the port on which `node` serves what it would serve on `defaultPort` by default. */
+export type PortResolver = (node: NodeId, defaultPort: number) => number;
 
 export function portResolver(
   { attach }: Pick<ProgramSystem, 'attach'>,
   client: ClientFields | undefined,
   kinds: NodesByKind,
-): PortOf {
+): PortResolver {
   const usualPorts = [...(attach?.ports ?? []), dialectOf(client)?.login.port];
-  return (node, usual) => {
-    const given = usualPorts.includes(usual)
+  return (node, defaultPort) => {
+    const configuredPort = usualPorts.includes(defaultPort)
       ? client?.port
-      : usual === SENTINEL_PORT
+      : defaultPort === SENTINEL_PORT
         ? client?.sentinels?.port
         : undefined;
-    if (typeof given !== 'object') return given ?? usual;
-    const ports = new Map(Object.entries(given));
+    if (typeof configuredPort !== 'object') return configuredPort ?? defaultPort;
+    const ports = new Map(Object.entries(configuredPort));
     const kind = Object.keys(kinds).find((name) => kinds[name]!.includes(node));
-    return ports.get(node) ?? ports.get(kind ?? node) ?? usual;
+    return ports.get(node) ?? ports.get(kind ?? node) ?? defaultPort;
   };
 }

@@ -21,7 +21,7 @@ import { acceptsConnections } from './probes.ts';
 import { sqlReadiness } from './sql-client.ts';
 
 /** The pause after a failed health check, in ms. A check may start a JVM. */
-const HEALTH_INTERVAL = 200;
+const HEALTH_INTERVAL_MS = 200;
 
 /** The hooks of a built-in program that work with servers which it has not configured. */
 type PortableHooks = Pick<Program, 'ready' | 'status' | 'prepare'>;
@@ -140,16 +140,20 @@ function programInImages(
   isOwn: boolean,
 ): Program {
   const inImage = <Node extends NodeProgram>(node: Node, kind: string | undefined): Node => {
-    const own = fieldsOfKind(fields, kind);
-    const launch = launches?.nodes[own.image ?? ''];
+    const kindFields = fieldsOfKind(fields, kind);
+    const launch = launches?.nodes[kindFields.image ?? ''];
     if (launch === undefined) return node;
-    if (!isOwn || (own.command ?? own.processes) !== undefined)
-      return { ...node, container: containerOf(launch, own), ...(!isOwn && versionCommandOf(program)) };
+    if (!isOwn || (kindFields.command ?? kindFields.processes) !== undefined)
+      return {
+        ...node,
+        container: containerOf(launch, kindFields),
+        ...(!isOwn && versionCommandOf(program)),
+      };
     // As with `docker run`, arguments replace the image's default command but not its entrypoint.
-    const argv = [...launch.entrypoint, ...(own.args?.length ? [] : launch.command)];
+    const argv = [...launch.entrypoint, ...(kindFields.args?.length ? [] : launch.command)];
     const ready: NodeProgram['ready'] = (_, nodes, runOn) =>
       checkHealth(launch, nodes, runOn).then(() => true);
-    return { ...node, ...containerNodeProgram(launch, own, argv), ready };
+    return { ...node, ...containerNodeProgram(launch, kindFields, argv), ready };
   };
   const kinds = Object.entries(program.kinds ?? {}).map(([name, kind]) => [name, inImage(kind, name)]);
   const isAllInImages = fields.image !== undefined;
@@ -190,7 +194,7 @@ async function checkHealth(
   try {
     await Promise.all(nodes.map((node) => runOn(node, health)));
   } catch (error) {
-    await sleep(HEALTH_INTERVAL);
+    await sleep(HEALTH_INTERVAL_MS);
     throw error;
   }
 }

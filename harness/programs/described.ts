@@ -21,27 +21,27 @@ export interface ProgramSpec extends PlanProgramFields {
 
 /** `args` are added to the command of every node. */
 export function describedSystem(
-  described: ProgramSpec,
+  programSpec: ProgramSpec,
   args: readonly string[] = [],
   launches?: Launches,
 ): ProgramSystem {
-  const { name, leader = 'leader', kinds } = described;
+  const { name, leader = 'leader', kinds } = programSpec;
   const parts = Object.entries(kinds ?? {}).map(([kind, { after = [] }]): [string, Kind] => [
     kind,
     {
-      ...commandsOf(fieldsOfKind(described, kind)),
+      ...commandsOf(fieldsOfKind(programSpec, kind)),
       nodes: { ...NODE_COUNT_LIMITS, default: 1 },
       after: [after].flat(),
     },
   ]);
-  const commands = (described.at ?? described.compose) === undefined ? commandLinesOf(described) : [];
-  const bare: ProgramSystem = {
+  const commands = (programSpec.at ?? programSpec.compose) === undefined ? commandLinesOf(programSpec) : [];
+  const bareSystem: ProgramSystem = {
     name,
-    about: described.at
-      ? `a running system at ${Object.values(described.at).join(', ')}`
-      : described.compose
+    about: programSpec.at
+      ? `a running system at ${Object.values(programSpec.at).join(', ')}`
+      : programSpec.compose
         ? `the services ${Object.keys(kinds ?? {}).join(', ')}`
-        : `a program of your own: ${[...imagesOf(described), ...commands.map((words) => words.join(' '))].join('; ')}`,
+        : `a program of your own: ${[...imagesOf(programSpec), ...commands.map((words) => words.join(' '))].join('; ')}`,
     roles: [leader],
     leaderRole: leader,
     nodes: NODE_COUNT_LIMITS,
@@ -52,13 +52,13 @@ export function describedSystem(
       throw new Error(`the plan defines no client for ${name}`);
     },
     program: {
-      needs: executablesOf(commands, described),
+      needs: executablesOf(commands, programSpec),
       ports: [],
-      ...(kinds ? { kinds: Object.fromEntries(parts) } : commandsOf(described)),
+      ...(kinds ? { kinds: Object.fromEntries(parts) } : commandsOf(programSpec)),
     },
   };
-  const fields = { ...described, args };
-  return extendedSystem(containerizeSystem(bare, fields, launches, true), fields);
+  const fields = { ...programSpec, args };
+  return extendedSystem(containerizeSystem(bareSystem, fields, launches, true), fields);
 }
 
 function commandsOf(fields: NodeFields): NodeProgram {
@@ -71,10 +71,10 @@ function commandsOf(fields: NodeFields): NodeProgram {
 }
 
 /** Returns the command of every process that does not run from an image. */
-function commandLinesOf(described: ProgramSpec): readonly (readonly string[])[] {
-  const kinds = described.kinds === undefined ? [undefined] : Object.keys(described.kinds);
+function commandLinesOf(programSpec: ProgramSpec): readonly (readonly string[])[] {
+  const kinds = programSpec.kinds === undefined ? [undefined] : Object.keys(programSpec.kinds);
   return kinds
-    .map((kind) => fieldsOfKind(described, kind))
+    .map((kind) => fieldsOfKind(programSpec, kind))
     .filter(({ image }) => image === undefined)
     .flatMap(({ command = [], processes }) =>
       processes === undefined ? [command] : Object.values(processes),
@@ -87,15 +87,18 @@ function executablesOf(
 ): readonly Executable[] {
   const nameOf = (words: readonly string[]): string =>
     expandTemplate(withAbsoluteFiles(words, folder)[0] ?? '', { folder });
-  const asked = version === undefined ? undefined : nameOf(version);
-  const names = new Set([...commands.map(nameOf), ...(asked === undefined ? [] : [asked])]);
+  const versionExecutable = version === undefined ? undefined : nameOf(version);
+  const names = new Set([
+    ...commands.map(nameOf),
+    ...(versionExecutable === undefined ? [] : [versionExecutable]),
+  ]);
   return [...names]
     .filter((name) => !name.includes('{'))
     .map((name) => ({
       name,
       isTool: SHELL_NAME.test(name) || INTERPRETER_NAME.test(name),
       version:
-        version !== undefined && name === asked
+        version !== undefined && name === versionExecutable
           ? withAbsoluteFiles(version, folder).slice(1)
           : !SHELL_NAME.test(name),
     }));

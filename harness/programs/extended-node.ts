@@ -13,16 +13,16 @@ export type NodeFields = ProgramFields & TemplateFields & Pick<KindFields, 'args
 
 /** Returns the system's fields, overridden by those of `kind`. */
 export function fieldsOfKind(system: NodeFields, kind: string | undefined): NodeFields {
-  const own = kind === undefined ? undefined : system.kinds?.[kind];
-  if (own === undefined) return system;
-  const hasCommand = (own.command ?? own.processes) !== undefined;
+  const kindFields = kind === undefined ? undefined : system.kinds?.[kind];
+  if (kindFields === undefined) return system;
+  const hasCommand = (kindFields.command ?? kindFields.processes) !== undefined;
   return {
     ...system,
     ...(hasCommand && { command: undefined, processes: undefined }),
-    ...own,
-    args: [...(system.args ?? []), ...(own.args ?? [])],
-    env: { ...system.env, ...own.env },
-    files: { ...system.files, ...own.files },
+    ...kindFields,
+    args: [...(system.args ?? []), ...(kindFields.args ?? [])],
+    env: { ...system.env, ...kindFields.env },
+    files: { ...system.files, ...kindFields.files },
   };
 }
 
@@ -42,7 +42,7 @@ export function extendedNode<Base extends NodeProgram>(
     runOn,
     templates: fields,
   });
-  const reading = { leaderRole, kept: pathsRead(fields.invariants) };
+  const reading = { leaderRole, factPaths: pathsRead(fields.invariants) };
   const readLine = status?.log === undefined ? undefined : lineReader(status);
   const additions: NodeProgram = {
     ...(base.command && { command: (node) => extended(node, base.command!(node), true) }),
@@ -86,18 +86,21 @@ export function extendedNode<Base extends NodeProgram>(
 }
 
 /** Rejects with the reason if the node is not ready. Every condition in `ready` must hold. */
-async function checkReady({ ready = {}, status, client }: NodeFields, probed: ProbeTarget): Promise<void> {
+async function checkReady(
+  { ready = {}, status, client }: NodeFields,
+  probeTarget: ProbeTarget,
+): Promise<void> {
   const { port, http, body, command, send, match, log } = ready;
-  const { env, node } = probed;
-  if (send !== undefined) await probeAndMatch({ send, port, match }, probed);
+  const { env, node } = probeTarget;
+  if (send !== undefined) await probeAndMatch({ send, port, match }, probeTarget);
   else if (port !== undefined) await acceptsConnections(env.reach(node, port));
-  if (http !== undefined) await probeAndMatch({ http, body, match }, probed);
-  if (command !== undefined) await probeAndMatch({ command, match }, probed);
+  if (http !== undefined) await probeAndMatch({ http, body, match }, probeTarget);
+  if (command !== undefined) await probeAndMatch({ command, match }, probeTarget);
   if ((port ?? http ?? command ?? log) !== undefined) return;
   const servesClients = [client?.to ?? node]
     .flat()
     .some((name) => name === node || env.kinds?.[name]?.includes(node));
-  if (status !== undefined && hasProbe(status)) await sendProbe(status, probed);
+  if (status !== undefined && hasProbe(status)) await sendProbe(status, probeTarget);
   else if (client?.http !== undefined && servesClients)
     await acceptsConnections(env.reach(node, client.http));
 }

@@ -18,9 +18,9 @@ import type { PrepareStep, Probe } from './probe-fields.ts';
 import { probeAndMatch } from './probes.ts';
 
 /** Timeout in ms of an action's request. Shorter than the time for which the nemesis waits for the action. */
-const ACTION_TIMEOUT = 20_000;
-const PREPARE_TIMEOUT = 30_000;
-const PREPARE_INTERVAL = 250;
+const ACTION_TIMEOUT_MS = 20_000;
+const PREPARE_TIMEOUT_MS = 30_000;
+const PREPARE_INTERVAL_MS = 250;
 
 /** The program fields of a plan. */
 export interface PlanProgramFields extends ProgramFields {
@@ -128,7 +128,7 @@ async function runProbeOnNode(
   runOn: RunOn,
 ): Promise<string> {
   const templates = fieldsOfKind(fields, env.describe?.(node).kind);
-  const answer = await probeAndMatch(probe, { node, env, runOn, templates, timeout: ACTION_TIMEOUT });
+  const answer = await probeAndMatch(probe, { node, env, runOn, templates, timeout: ACTION_TIMEOUT_MS });
   return probe.http === undefined ? answer.trim() : answer;
 }
 
@@ -138,7 +138,7 @@ async function prepareStep(
   env: ProgramEnv,
   runOn: RunOn,
 ): Promise<void> {
-  const { on = env.nodes[0]!, within = PREPARE_TIMEOUT } = step;
+  const { on = env.nodes[0]!, within = PREPARE_TIMEOUT_MS } = step;
   const node = lookup(env.kinds ?? {}, on)?.[0] ?? on;
   const deadline = env.now() + within;
   for (;;) {
@@ -152,6 +152,6 @@ async function prepareStep(
           { cause: error },
         );
     }
-    await sleep(PREPARE_INTERVAL);
+    await sleep(PREPARE_INTERVAL_MS);
   }
 }

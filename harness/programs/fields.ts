@@ -325,7 +325,7 @@ export function describesProgram(system: unknown): boolean {
 
 /** Returns whether `client`, parsed or raw, is an HTTP mapping, a module or a program. */
 export function definesClient(client: unknown): boolean {
-  return ['http', 'module', 'program'].some((way) => ownProperty(client, way) !== undefined);
+  return ['http', 'module', 'program'].some((clientKind) => ownProperty(client, clientKind) !== undefined);
 }
 
 type ParsedFields<Shape> = {

@@ -45,7 +45,7 @@ export function expandTexts(
 
 function templateVarsFor(node: ProgramNode, { lists = {}, folder }: TemplateFields): TemplateVars {
   const kinds = Object.entries(node.kinds ?? {});
-  const about = (id: NodeId): TemplateVars => {
+  const varsOf = (id: NodeId): TemplateVars => {
     const [kind, peers] = kinds.find(([, nodes]) => nodes.includes(id)) ?? ['', node.nodes];
     return {
       node: id,
@@ -56,11 +56,11 @@ function templateVarsFor(node: ProgramNode, { lists = {}, folder }: TemplateFiel
       ip: node.addressOf(id),
     };
   };
-  const own = { ...about(node.id), ip: node.address, data: node.data, folder };
+  const nodeVars = { ...varsOf(node.id), ip: node.address, data: node.data, folder };
   const expanded = Object.entries(lists).map(([name, { of, self = of !== 'others', each, join }]) => {
     const members = kinds.find(([kind]) => kind === of)?.[1] ?? node.nodes;
     const listed = members.filter((id) => self || id !== node.id);
-    return [name, listed.map((id) => expandTemplate(each, { ...own, ...about(id) })).join(join)];
+    return [name, listed.map((id) => expandTemplate(each, { ...nodeVars, ...varsOf(id) })).join(join)];
   });
-  return { ...own, ...(Object.fromEntries(expanded) as TemplateVars) };
+  return { ...nodeVars, ...(Object.fromEntries(expanded) as TemplateVars) };
 }

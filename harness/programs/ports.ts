@@ -19,15 +19,17 @@ export function portsOf(system: unknown): readonly number[] {
   if (listed.length > 0) return listed;
   const described = Object.entries(rest).filter(([field]) => Object.hasOwn(programFields, field));
   const texts = collectStrings([...described, ready]);
-  const named = texts.flatMap((text) => [
+  const mentionedPorts = texts.flatMap((text) => [
     ...text.matchAll(PORT_AFTER_HOST),
     ...[PORT_IN_REQUEST.exec(text)].filter((found) => found !== null),
   ]);
-  const given = [memberOf(client, 'port'), memberOf(memberOf(client, 'sentinels'), 'port')];
-  const sqlPort = typeof given[0] === 'number' ? undefined : dialectOf(client)?.login.port;
-  const clientPorts = given.flatMap((port) => (typeof port === 'object' ? Object.values(port ?? {}) : port));
+  const configuredPorts = [memberOf(client, 'port'), memberOf(memberOf(client, 'sentinels'), 'port')];
+  const sqlPort = typeof configuredPorts[0] === 'number' ? undefined : dialectOf(client)?.login.port;
+  const clientPorts = configuredPorts.flatMap((port) =>
+    typeof port === 'object' ? Object.values(port ?? {}) : port,
+  );
   const asked = [...probedPorts([...described, ready]), memberOf(client, 'http'), ...clientPorts, sqlPort];
-  return [...new Set([...parsePortNumbers(asked), ...named.map(([, port]) => Number(port))])];
+  return [...new Set([...parsePortNumbers(asked), ...mentionedPorts.map(([, port]) => Number(port))])];
 }
 
 function parsePortNumbers(values: unknown): readonly number[] {

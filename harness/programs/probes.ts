@@ -10,7 +10,7 @@ import { expandCommand, expandWords, type TemplateFields } from './node-template
 import type { Probe } from './probe-fields.ts';
 
 /** Probe timeout in ms, generous for slow machines. */
-const TIMEOUT = 3000;
+const PROBE_TIMEOUT_MS = 3000;
 /** A text response has no defined end, so it counts as complete after this many ms of silence. */
 const RESPONSE_IDLE_TIMEOUT_MS = 100;
 const MAX_TEXT_LENGTH = 1024 * 1024;
@@ -26,11 +26,11 @@ export interface ProbeTarget {
 }
 
 /** Returns the node's response. Rejects with the reason if the request fails or the response does not match. */
-export async function probeAndMatch(probe: Probe, probed: ProbeTarget): Promise<string> {
-  const answer = await sendProbe(probe, probed, probe.match);
+export async function probeAndMatch(probe: Probe, probeTarget: ProbeTarget): Promise<string> {
+  const answer = await sendProbe(probe, probeTarget, probe.match);
   if (probe.match === undefined || patternOf(probe.match).test(answer)) return answer;
   throw new Error(
-    `${probed.node} answered ${elideMiddle(JSON.stringify(answer))}, which does not match /${probe.match}/`,
+    `${probeTarget.node} answered ${elideMiddle(JSON.stringify(answer))}, which does not match /${probe.match}/`,
   );
 }
 
@@ -40,13 +40,14 @@ export function patternOf(match: string): RegExp {
 }
 
 /** Returns the node's response. A text response is read at least until it matches `awaited`. */
-export async function sendProbe(probe: Probe, probed: ProbeTarget, awaited?: string): Promise<string> {
+export async function sendProbe(probe: Probe, probeTarget: ProbeTarget, awaited?: string): Promise<string> {
   const { http, body, command, send } = probe;
-  const { node, env, runOn, templates, timeout = TIMEOUT } = probed;
-  const about = env.describe?.(node);
-  const filled = (text: string): string => (about ? expandWords(about, [text], templates)[0]! : text);
+  const { node, env, runOn, templates, timeout = PROBE_TIMEOUT_MS } = probeTarget;
+  const description = env.describe?.(node);
+  const filled = (text: string): string =>
+    description ? expandWords(description, [text], templates)[0]! : text;
   if (command !== undefined)
-    return runOn(node, about ? expandCommand(about, command, templates) : { argv: command });
+    return runOn(node, description ? expandCommand(description, command, templates) : { argv: command });
   try {
     if (send !== undefined) {
       const line = send === '' || send.endsWith('\n') ? send : `${send}\n`;
@@ -101,7 +102,7 @@ function sendAndRead(address: Address, text: string, awaited: RegExp, timeout: n
 
 export function acceptsConnections(address: Address): Promise<void> {
   return new Promise((resolve, reject) => {
-    const socket = connect({ ...address, timeout: TIMEOUT }, () => {
+    const socket = connect({ ...address, timeout: PROBE_TIMEOUT_MS }, () => {
       socket.destroy();
       resolve();
     });

@@ -1,7 +1,7 @@
 /** Applies a plan's SQL fields to a system: adds the SQL client, or changes the client of a built-in SQL system. */
 import type { Program, ProgramSystem } from '../../systems/program.ts';
 import { queryOnNewConnection } from '../../systems/programs/sql/database.ts';
-import { CONNECT_TIMEOUT } from '../../systems/programs/sql/servers.ts';
+import { CONNECT_TIMEOUT_MS } from '../../systems/programs/sql/servers.ts';
 import type { Dialect } from '../../systems/programs/sql/dialect.ts';
 import { mysql } from '../../systems/programs/sql/mysql/index.ts';
 import { postgres } from '../../systems/programs/sql/postgres/index.ts';
@@ -58,7 +58,7 @@ export function sqlReadiness(client: ClientFields | undefined): Program['ready']
   const probe = dialect === mysql ? { ...login, database: '' } : login;
   return async (env, nodes) => {
     await Promise.all(
-      nodes.map((node) => queryOnNewConnection(dialect, env, node, probe, ['select 1'], CONNECT_TIMEOUT)),
+      nodes.map((node) => queryOnNewConnection(dialect, env, node, probe, ['select 1'], CONNECT_TIMEOUT_MS)),
     );
     return true;
   };

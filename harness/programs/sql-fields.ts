@@ -30,8 +30,8 @@ export const formsSchema = z
   )
   .meta({ title: 'SQL forms' });
 
-const stepFormsSchema = (what: string) =>
-  formsSchema.optional().describe(`SQL forms that ${what}. One is chosen at random for each step.`);
+const stepFormsSchema = (purpose: string) =>
+  formsSchema.optional().describe(`SQL forms that ${purpose}. One is chosen at random for each step.`);
 
 const catalogueFields = {
   schema: statementsSchema

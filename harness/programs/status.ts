@@ -18,16 +18,20 @@ export interface StatusContext {
   /** Returns the node that has this name or IP address. */
   readonly nodeAt: (host: string) => NodeId | undefined;
   /** The paths of the response that become the status's `facts`. */
-  readonly kept?: readonly string[] | 'all';
+  readonly factPaths?: readonly string[] | 'all';
 }
 
 /** What a status depends on, apart from its node. */
-export type StatusSettings = Pick<StatusContext, 'leaderRole' | 'kept'>;
+export type StatusSettings = Pick<StatusContext, 'leaderRole' | 'factPaths'>;
 
-export function statusContextOf(env: ProgramEnv, node: NodeId, reading: StatusSettings): StatusContext {
+export function statusContextOf(
+  env: ProgramEnv,
+  node: NodeId,
+  statusSettings: StatusSettings,
+): StatusContext {
   const hostsOf = (id: NodeId): readonly unknown[] => [id, env.reach(id, 0).host, env.describe?.(id).address];
   return {
-    ...reading,
+    ...statusSettings,
     node,
     plainRole: env.describe?.(node).kind ?? 'up',
     nodeAt: (host) => env.nodes.find((id) => hostsOf(id).includes(host)),
@@ -42,18 +46,18 @@ export function hasProbe({ http, command, send }: StatusFields): boolean {
 /** Rejects with the reason if the node does not respond or its response cannot be read. */
 export async function fetchStatus(
   fields: StatusFields,
-  probed: ProbeTarget,
-  reading: StatusSettings,
+  probeTarget: ProbeTarget,
+  statusSettings: StatusSettings,
 ): Promise<ProgramStatus> {
-  const answer = await sendProbe(fields, probed, hasGroups(fields.match) ? fields.match : undefined);
-  return parseStatus(answer, fields, statusContextOf(probed.env, probed.node, reading));
+  const answer = await sendProbe(fields, probeTarget, hasGroups(fields.match) ? fields.match : undefined);
+  return parseStatus(answer, fields, statusContextOf(probeTarget.env, probeTarget.node, statusSettings));
 }
 
 /** Parses a node's status from its response. Throws if the response lacks the role. */
 export function parseStatus(answer: string, fields: StatusFields, context: StatusContext): ProgramStatus {
-  const { node, plainRole, kept = [] } = context;
+  const { node, plainRole, factPaths = [] } = context;
   const isRead = (fields.role ?? fields.leads ?? fields.match ?? fields.term ?? fields.commit) !== undefined;
-  if (!isRead && kept.length === 0) return { role: plainRole, leader: null };
+  if (!isRead && factPaths.length === 0) return { role: plainRole, leader: null };
   const unreadable = (problem: string): Error =>
     new Error(`the status of ${node} ${problem}: ${elideMiddle(JSON.stringify(answer))}`);
   const json = fields.match === undefined ? tryParseJson(answer) : matchStatusFields(answer, fields.match);
@@ -76,15 +80,15 @@ export function statusFromJson(
   context: StatusContext,
   isGroups: boolean,
 ): PrintedStatus {
-  const { node, leaderRole, kept = [] } = context;
+  const { node, leaderRole, factPaths = [] } = context;
   const read = (name: StatusField): Json | undefined => {
     const value = fields[name] === undefined ? undefined : valueAt(json, fields[name]);
     return value === undefined && isGroups ? valueAt(json, name) : value;
   };
   const [reported, leads] = [read('role'), read('leads')];
   const leader = resolveLeader(leads, read('id'), context);
-  const named = reported === undefined ? undefined : roleNamed(reported, fields, leaderRole);
-  const role = leader === node ? leaderRole : (named ?? (leads === undefined ? undefined : 'follower'));
+  const namedRole = reported === undefined ? undefined : roleNamed(reported, fields, leaderRole);
+  const role = leader === node ? leaderRole : (namedRole ?? (leads === undefined ? undefined : 'follower'));
   const [term, commit, commitTerm] = [read('term'), read('commit'), read('commitTerm')].map(parseNumber);
   const [commitHash, group] = [read('commitHash'), read('group')].map(textOf);
   return {
@@ -94,7 +98,7 @@ export function statusFromJson(
     ...(commitTerm !== undefined && { commitTerm }),
     ...(commitHash !== undefined && { commitHash }),
     ...(group !== undefined && { group }),
-    ...(kept.length > 0 && { facts: kept === 'all' ? json : valuesAt(json, kept) }),
+    ...(factPaths.length > 0 && { facts: factPaths === 'all' ? json : valuesAt(json, factPaths) }),
   };
 }
 

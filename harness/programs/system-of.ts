@@ -22,12 +22,12 @@ interface NamedSystem {
 }
 
 /** Returns the plan's system. Rejects with `SetupError` if it cannot be loaded. */
-export async function systemOf(named: NamedSystem): Promise<SystemTraits> {
-  const base = await systemWithPlanFields(named);
-  const fields = named.described ?? named.extension;
+export async function systemOf(namedSystem: NamedSystem): Promise<SystemTraits> {
+  const base = await systemWithPlanFields(namedSystem);
+  const fields = namedSystem.described ?? namedSystem.extension;
   const system = fields?.login !== undefined && isProgram(base) ? withRedactedResults(base, fields) : base;
   if (fields?.at !== undefined && isProgram(system)) return withKeyPrefix(system, fields);
-  const count = named.layout?.kinds?.flatMap(({ nodes }) => nodes).length;
+  const count = namedSystem.layout?.kinds?.flatMap(({ nodes }) => nodes).length;
   // The kinds determine the number of nodes, so exploration and shrinking must not vary it.
   return count === undefined ? system : { ...system, nodes: { default: count, min: count, max: count } };
 }
@@ -43,12 +43,12 @@ async function systemWithPlanFields({
     return described.protocol !== undefined
       ? maelstromSystem(described)
       : withPlanSql(describedSystem(described, args, launches), described);
-  const named = await loadSystem(name);
-  if (!isProgram(named) || (extension ?? args) === undefined) return named;
+  const namedSystem = await loadSystem(name);
+  if (!isProgram(namedSystem) || (extension ?? args) === undefined) return namedSystem;
   const fields = { folder: process.cwd(), ...extension, args };
   const system =
     extension?.at === undefined
-      ? containerizeSystem(named, fields, launches, false)
-      : withoutServerHooks(named);
+      ? containerizeSystem(namedSystem, fields, launches, false)
+      : withoutServerHooks(namedSystem);
   return extendedSystem(extension ? withPlanSql(system, extension) : system, fields);
 }

@@ -13,9 +13,9 @@ export function expandTemplate(
   fillings: TemplateVars,
   write = (value: string): string => value,
 ): string {
-  return text.replaceAll(PLACEHOLDER_PATTERN, (whole, literal?: string, word?: string) => {
+  return text.replaceAll(PLACEHOLDER_PATTERN, (match, literal?: string, word?: string) => {
     if (literal !== undefined) return `{${literal}}`;
-    return word !== undefined && Object.hasOwn(fillings, word) ? write(fillings[word]!) : whole;
+    return word !== undefined && Object.hasOwn(fillings, word) ? write(fillings[word]!) : match;
   });
 }
 

@@ -58,7 +58,7 @@ export function attributeError(subject: string | undefined, thrown: unknown): un
  * Reports the errors that nothing catches, such as a throw in a timer or an unhandled rejection, and calls of
  * `process.exit` in the user's code. Only for the sandbox process. Replaces the reporting of an earlier run.
  */
-export function catchUncaught(subject: string | undefined, onError: (error: unknown) => void): void {
+export function catchUncaughtErrors(subject: string | undefined, onError: (error: unknown) => void): void {
   const report = (error: unknown): void => onError(attributeError(subject, error));
   if (earlierReport !== undefined)
     process.off('uncaughtException', earlierReport).off('unhandledRejection', earlierReport);
@@ -86,8 +86,8 @@ function isReported(thrown: unknown): thrown is Error {
 /** Parses the stack frames of an error, innermost first, without Node's internal frames. */
 function framesOf(thrown: unknown): readonly Frame[] {
   const stack = thrown instanceof Error ? (thrown.stack ?? '') : '';
-  return [...stack.matchAll(STACK_FRAME)].map(([, where, line]) => ({
-    file: where!.startsWith('file:') ? fileURLToPath(where!) : where!,
+  return [...stack.matchAll(STACK_FRAME)].map(([, location, line]) => ({
+    file: location!.startsWith('file:') ? fileURLToPath(location!) : location!,
     line: line!,
   }));
 }

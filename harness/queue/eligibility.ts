@@ -21,19 +21,20 @@ const MODULE_EXTENSIONS = ['', '.js', '.mjs', '.ts'];
 /** Returns why the worker cannot serve the campaign, or undefined if it can. */
 export function whyIneligible(
   { faultline, module, host }: CampaignNotice,
-  able: WorkerAbilities,
+  workerAbilities: WorkerAbilities,
 ): string | undefined {
-  if (faultline !== able.faultline)
-    return `the campaign uses Faultline ${faultline}, but the worker runs ${able.faultline}; install the same version on both`;
+  if (faultline !== workerAbilities.faultline)
+    return `the campaign uses Faultline ${faultline}, but the worker runs ${workerAbilities.faultline}; install the same version on both`;
   if (startsPrograms(host))
-    return able.programs === undefined
+    return workerAbilities.programs === undefined
       ? 'its plan runs an external program; start the worker with --allow-programs DIR, where DIR is a copy of the project'
       : undefined;
   if (module === undefined) return undefined;
-  if (able.modules === undefined)
+  if (workerAbilities.modules === undefined)
     return `its plan loads the module ${module.path}; start the worker with --allow-modules DIR, where DIR is a copy of the project`;
-  const path = resolveAllowedPath(module.path, able.modules);
-  if (path === undefined) return `there is no ${module.path} in ${able.modules}, which --allow-modules names`;
+  const path = resolveAllowedPath(module.path, workerAbilities.modules);
+  if (path === undefined)
+    return `there is no ${module.path} in ${workerAbilities.modules}, which --allow-modules names`;
   const digest = digestOf(path);
   return digest === module.digest
     ? undefined

@@ -12,9 +12,9 @@ import { runVerdictSchema } from '../store/verdict.ts';
 import { unpackFolder } from './packed-folder.ts';
 import { unpackedPlan, type PackedRun } from './wire.ts';
 
-export interface FetchedOptions {
+export interface FetchedRunOptions {
   /** Where run folders go. */
-  readonly out: string;
+  readonly resultsFolder: string;
   /** The local `system.name` of the plan. The worker's copy of a module has a different path. */
   readonly system: string;
   /** Whether `<out>/latest` points to the run. Defaults to true. */
@@ -32,16 +32,16 @@ export interface FetchedRun extends RunOutcome {
  */
 export function fetchedRun(
   run: PackedRun,
-  { out, system: name, reproduce, isLatest }: FetchedOptions,
+  { resultsFolder, system: name, reproduce, isLatest }: FetchedRunOptions,
 ): FetchedRun {
-  const made = unpackedPlan(run.plan);
-  const plan: Plan = { ...made, system: { ...made.system, name } };
-  const folder = createRunFolder(out, plan.name, plan.seed, new Date(), isLatest);
+  const workerPlan = unpackedPlan(run.plan);
+  const plan: Plan = { ...workerPlan, system: { ...workerPlan.system, name } };
+  const folder = createRunFolder(resultsFolder, plan.name, plan.seed, new Date(), isLatest);
   unpackFolder(run.folder, folder.path);
   const module = isSystemPath(name)
     ? { fromFolder: systemPathFor(name, folder.path), fromProject: systemDisplayPath(name) }
     : undefined;
-  folder.write(folder.about, metadataText(packageVersion(), module));
+  folder.write(folder.metadata, metadataText(packageVersion(), module));
   folder.write(folder.plan, stringifyPlan(plan, folder.path));
   const verdict = {
     ...readFolderVerdict(folder),

@@ -1,7 +1,7 @@
 /** Records or shrinks a run and packs its folder for transfer. For a simulation, this is a worker thread. */
 import { nodeNames, loadCatalogue, stringifyPlan, type Plan } from '../plan/index.ts';
 import { runPlan } from '../runner/run.ts';
-import { recordShrunk } from '../shrink/record.ts';
+import { recordShrunkRun } from '../shrink/record.ts';
 import { FINDING_SHRINK_LIMITS, shrinkRun } from '../shrink/shrink.ts';
 import { RunFolder } from '../store/run-folder.ts';
 import { trialOf } from '../trial/index.ts';
@@ -23,7 +23,12 @@ export default async function recordOrShrink(
   // The receiving machine adds its own reproduction commands.
   const reproduce = (): readonly string[] => [];
   if (kind === 'record') {
-    const { folder } = await runPlan(plan, { out, signal, onEvent: () => undefined, reproduce });
+    const { folder } = await runPlan(plan, {
+      resultsFolder: out,
+      signal,
+      onEvent: () => undefined,
+      reproduce,
+    });
     return { folder: packFolder(folder), plan: packedPlan(plan) };
   }
   const catalogue = await loadCatalogue([{ text: stringifyPlan(plan), file: 'plan.yaml' }]);
@@ -31,16 +36,16 @@ export default async function recordOrShrink(
     catalogue,
     budget: FINDING_SHRINK_LIMITS.budget[trialOf(plan).cost],
     signal,
-    keep: { out, reproduce },
+    keepFolder: { resultsFolder: out, reproduce },
   });
   if (shrunk === undefined) return undefined;
-  const { folder } = await recordShrunk(shrunk, {
-    out,
+  const { folder } = await recordShrunkRun(shrunk, {
+    resultsFolder: out,
     reproduce,
     signal,
     catalogue,
     confirmations: FINDING_SHRINK_LIMITS.confirmations,
   });
   if (trialOf(plan).cost === 'processes') new RunFolder(folder).dropData(nodeNames(plan));
-  return { folder: packFolder(folder), plan: packedPlan(shrunk.smallest.plan) };
+  return { folder: packFolder(folder), plan: packedPlan(shrunk.smallestRun.plan) };
 }

@@ -27,7 +27,7 @@ describe.skipIf(!hasRedis)(needsRedis, { tags: ['deep'] }, () => {
     redis.freeze();
     await expect(openServer(redis.url, { timeout: 500 })).rejects.toThrow('did not respond within');
     await expect(server.client.get('key')).rejects.toThrow();
-    expect(String(server.lost.reason)).toContain('did not respond for 4 s');
+    expect(String(server.lostSignal.reason)).toContain('did not respond for 4 s');
   });
 
   test('an unresponsive queue server does not keep explore or a worker from ending on SIGTERM', async () => {

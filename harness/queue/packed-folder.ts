@@ -49,10 +49,10 @@ export function packFolder(folder: string, room = MAX_PACKED_BYTES): PackedFolde
 export function omittedFilesMessage({ left }: PackedFolder): string | undefined {
   const names = Object.keys(left);
   if (names.length === 0) return undefined;
-  const more =
+  const moreSuffix =
     names.length > MAX_NAMED_FILES ? ` and ${plural(names.length - MAX_NAMED_FILES, 'more file')}` : '';
-  const named = names.slice(0, MAX_NAMED_FILES).map(printableLine).join(', ');
-  return `came back without ${named}${more}, as a worker sends at most ${MAX_PACKED_BYTES / 2 ** 20} MB of a run, compressed`;
+  const listedNames = names.slice(0, MAX_NAMED_FILES).map(printableLine).join(', ');
+  return `came back without ${listedNames}${moreSuffix}, as a worker sends at most ${MAX_PACKED_BYTES / 2 ** 20} MB of a run, compressed`;
 }
 
 /** Throws if a path leads outside the folder, and on file system errors. */

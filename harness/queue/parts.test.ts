@@ -3,7 +3,7 @@ import { mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSyn
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
-import { catalogue, planFrom, SMALL } from '../explore/fixtures/plans.ts';
+import { catalogue, planFrom, SMALL_PLAN } from '../explore/fixtures/plans.ts';
 import { buildSpace } from '../explore/space.ts';
 import { drawVariation, planForVariation } from '../explore/variation.ts';
 import type { Plan } from '../plan/index.ts';
@@ -19,14 +19,14 @@ beforeEach(() => {
 });
 afterEach(() => rmSync(folder, { recursive: true }));
 
-const plan: Plan = { ...planFrom(SMALL), host: 'sim' };
+const plan: Plan = { ...planFrom(SMALL_PLAN), host: 'sim' };
 
 test('plans round-trip through the queue, including an unlimited rate', () => {
   const space = buildSpace(plan, catalogue);
   for (let seed = 0; seed < 50; seed++) {
-    const drawn = planForVariation(space, drawVariation(space, seed), seed);
-    const fast = { ...drawn, workload: { ...drawn.workload, rate: Infinity } };
-    for (const one of [drawn, fast]) expect(unpackedPlan(packedPlan(one))).toEqual(one);
+    const drawnPlan = planForVariation(space, drawVariation(space, seed), seed);
+    const fast = { ...drawnPlan, workload: { ...drawnPlan.workload, rate: Infinity } };
+    for (const one of [drawnPlan, fast]) expect(unpackedPlan(packedPlan(one))).toEqual(one);
   }
 });
 
@@ -70,7 +70,7 @@ describe('a run’s folder', () => {
 });
 
 describe('worker eligibility', () => {
-  const able = { faultline: '1 (a)', modules: undefined };
+  const abilities = { faultline: '1 (a)', modules: undefined };
   const campaign: CampaignNotice = {
     id: 'x',
     plan: 'small',
@@ -80,24 +80,24 @@ describe('worker eligibility', () => {
     limit: 1000,
     module: undefined,
   };
-  const own = (): CampaignNotice => {
+  const createModuleCampaign = (): CampaignNotice => {
     mkdirSync(join(folder, 'project/system'), { recursive: true });
     writeFileSync(join(folder, 'project/system/index.js'), 'export const system = 1;');
     return { ...campaign, module: { path: 'system', digest: digestOf(join(folder, 'project/system')) } };
   };
 
   test('a queue worker rejects a job from a different build, and names both versions', () => {
-    expect(whyIneligible(campaign, able)).toBeUndefined();
-    expect(whyIneligible(campaign, { ...able, faultline: '2 (b)' })).toMatch(/1 \(a\).*2 \(b\)/);
+    expect(whyIneligible(campaign, abilities)).toBeUndefined();
+    expect(whyIneligible(campaign, { ...abilities, faultline: '2 (b)' })).toMatch(/1 \(a\).*2 \(b\)/);
   });
 
   test('a queue worker runs a user module only with permission, and only if its copy is identical', () => {
     const modules = join(folder, 'project');
-    const asked = own();
-    expect(whyIneligible(asked, able)).toMatch(/--allow-modules DIR/);
-    expect(whyIneligible(asked, { ...able, modules })).toBeUndefined();
+    const moduleCampaign = createModuleCampaign();
+    expect(whyIneligible(moduleCampaign, abilities)).toMatch(/--allow-modules DIR/);
+    expect(whyIneligible(moduleCampaign, { ...abilities, modules })).toBeUndefined();
     writeFileSync(join(folder, 'project/system/index.js'), 'export const system = 2;');
-    expect(whyIneligible(asked, { ...able, modules })).toMatch(
+    expect(whyIneligible(moduleCampaign, { ...abilities, modules })).toMatch(
       /is \w+ where the campaign was started and \w+ on the worker/,
     );
   });
@@ -119,9 +119,9 @@ describe('worker eligibility', () => {
     const asked: CampaignNotice = { ...campaign, host: 'netns', project: '/srv/app' };
     const system = { ...plan.system, program: '/srv/app/server', bin: '/srv/apple' };
     const program: Plan = { ...plan, host: 'netns', system };
-    expect(whyIneligible(asked, able)).toMatch(/--allow-programs DIR/);
-    expect(() => resolveQueuedPlan({ ...plan, host: 'netns' }, asked, able)).toThrow(/invalid plan/);
-    const allowing = { ...able, programs: '/copy' };
+    expect(whyIneligible(asked, abilities)).toMatch(/--allow-programs DIR/);
+    expect(() => resolveQueuedPlan({ ...plan, host: 'netns' }, asked, abilities)).toThrow(/invalid plan/);
+    const allowing = { ...abilities, programs: '/copy' };
     expect(whyIneligible(asked, allowing)).toBeUndefined();
     expect(resolveQueuedPlan(program, asked, allowing).system).toMatchObject({
       program: '/copy/server',
@@ -130,14 +130,14 @@ describe('worker eligibility', () => {
   });
 
   test('a worker rejects paths outside the allowed folder, including through links', () => {
-    const asked = own();
+    const moduleCampaign = createModuleCampaign();
     mkdirSync(join(folder, 'allowed'));
     symlinkSync(join(folder, 'project/system'), join(folder, 'allowed/system'));
     for (const path of ['../project/system', 'system'])
       expect(
         whyIneligible(
-          { ...asked, module: { ...asked.module!, path } },
-          { ...able, modules: join(folder, 'allowed') },
+          { ...moduleCampaign, module: { ...moduleCampaign.module!, path } },
+          { ...abilities, modules: join(folder, 'allowed') },
         ),
       ).toMatch(/there is no/);
   });
@@ -149,8 +149,8 @@ describe('worker eligibility', () => {
       { ...plan, system: { ...plan.system, name: '/tmp/x.js' } },
       { ...plan, system: { ...plan.system, program: '/bin/true' } },
     ];
-    expect(resolveQueuedPlan(plan, campaign, able)).toBe(plan);
-    for (const one of odd) expect(() => resolveQueuedPlan(one, campaign, able)).toThrow(/invalid plan/);
+    expect(resolveQueuedPlan(plan, campaign, abilities)).toBe(plan);
+    for (const one of odd) expect(() => resolveQueuedPlan(one, campaign, abilities)).toThrow(/invalid plan/);
   });
 });
 
@@ -162,6 +162,6 @@ test.each([
   [Object.assign(new Error('self-signed certificate'), { code: 'X' }), /NODE_EXTRA_CA_CERTS/],
   [new Error("OOM command not allowed when used memory > 'maxmemory'."), /out of memory/],
   [new Error('something new'), /^Redis at h:1: something new$/],
-])('the queue server connection error %s is reported with advice', (error, said) =>
-  expect(describeConnectionError(error, 'h:1')).toMatch(said),
+])('the queue server connection error %s is reported with advice', (error, expectedMessage) =>
+  expect(describeConnectionError(error, 'h:1')).toMatch(expectedMessage),
 );

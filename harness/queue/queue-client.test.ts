@@ -5,7 +5,7 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { planFrom, SMALL } from '../explore/fixtures/plans.ts';
+import { planFrom, SMALL_PLAN } from '../explore/fixtures/plans.ts';
 import type { Plan } from '../plan/index.ts';
 import { QueueClient } from './queue-client.ts';
 import { openServer, type Server } from './redis.ts';
@@ -22,7 +22,7 @@ const campaign: CampaignNotice = {
   limit: 1000,
   module: undefined,
 };
-const plan = (seed: number): Plan => ({ ...planFrom(SMALL), host: 'sim', seed });
+const plan = (seed: number): Plan => ({ ...planFrom(SMALL_PLAN), host: 'sim', seed });
 const { signal } = new AbortController();
 
 describe.skipIf(!hasRedis)(needsRedis, { tags: ['deep'] }, () => {
@@ -43,7 +43,7 @@ describe.skipIf(!hasRedis)(needsRedis, { tags: ['deep'] }, () => {
     new QueueClient({ server, campaign, onRefusal: () => undefined, onRun: () => '' });
 
   test('a result that arrives while the campaign is interrupted is delivered when it resumes', async () => {
-    const ran: number[] = [];
+    const executedSeeds: number[] = [];
     const first = queueClient();
     void first.run(plan(1), signal);
     await expect.poll(() => server.client.llen('bull:faultline-x:wait')).toBe(1);
@@ -61,7 +61,7 @@ describe.skipIf(!hasRedis)(needsRedis, { tags: ['deep'] }, () => {
       abilities: { faultline: '1', modules: undefined },
       onEvent: () => undefined,
       startThreads: () => ({
-        run: ({ seed }) => Promise.resolve({ kind: 'hung', limit: ran.push(seed) }),
+        run: ({ seed }) => Promise.resolve({ kind: 'hung', limit: executedSeeds.push(seed) }),
         close: () => Promise.resolve(),
       }),
     });
@@ -70,6 +70,6 @@ describe.skipIf(!hasRedis)(needsRedis, { tags: ['deep'] }, () => {
     const outcome = await resumed.run(plan(1), signal);
     end.abort();
     await Promise.all([worker, resumed.close(true)]);
-    expect([ran, outcome]).toEqual([[1, 2, 3], { kind: 'hung', limit: 1 }]);
+    expect([executedSeeds, outcome]).toEqual([[1, 2, 3], { kind: 'hung', limit: 1 }]);
   });
 });

@@ -30,7 +30,7 @@ export interface QueueClientOptions {
   readonly server: Server;
   readonly campaign: CampaignNotice;
   /** Called when a worker refuses the campaign. */
-  readonly onRefusal: (worker: string, why: string) => void;
+  readonly onRefusal: (worker: string, reason: string) => void;
   /** Saves the packed folder of a run on processes that was not valid, and returns its local path. */
   readonly onRun: (plan: Plan, run: PackedRun) => string;
 }
@@ -55,7 +55,7 @@ interface OutstandingJob {
 interface WaitingSeed {
   readonly plan: Plan;
   readonly signal: AbortSignal;
-  readonly done: (outcome: SeedOutcome) => void;
+  readonly onOutcome: (outcome: SeedOutcome) => void;
 }
 
 export class QueueClient implements SeedRunner {
@@ -82,7 +82,9 @@ export class QueueClient implements SeedRunner {
       defaultJobOptions: { removeOnComplete: false, removeOnFail: false, attempts: 3 },
     });
     this.#queue.on('error', () => undefined); // ignore: the queue's commands reject with the same errors
-    server.lost.addEventListener('abort', () => this.#failAll(server.lost.reason), { once: true });
+    server.lostSignal.addEventListener('abort', () => this.#failAll(server.lostSignal.reason), {
+      once: true,
+    });
     this.#workerRegistry = new WorkerRegistry(server.client, 'workers');
     const notices = new WorkerRegistry<CampaignNotice>(server.client, 'campaigns');
     this.#backgroundLoops = [
@@ -110,14 +112,14 @@ export class QueueClient implements SeedRunner {
   run(plan: Plan, signal: AbortSignal): Promise<SeedOutcome> {
     if (signal.aborted) return Promise.resolve({ kind: 'aborted' });
     return new Promise((resolve) => {
-      const done = (outcome: SeedOutcome): void => {
+      const onOutcome = (outcome: SeedOutcome): void => {
         signal.removeEventListener('abort', abort);
         resolve(outcome);
       };
-      const abort = (): void => done({ kind: 'aborted' });
+      const abort = (): void => onOutcome({ kind: 'aborted' });
       setMaxListeners(0, signal); // lift the limit: each pending seed adds a listener
       signal.addEventListener('abort', abort, { once: true });
-      if (this.#waitingSeeds.push({ plan, signal, done }) === 1) setImmediate(() => this.#send());
+      if (this.#waitingSeeds.push({ plan, signal, onOutcome }) === 1) setImmediate(() => this.#send());
     });
   }
 
@@ -135,16 +137,18 @@ export class QueueClient implements SeedRunner {
 
   /** Cancels the seeds requested so far, except those that a worker is running or has finished. */
   withdraw(): void {
-    for (const out of this.#outstandingJobs.values()) out.isWithdrawn = out.work.kind === 'seeds';
+    for (const outstandingJob of this.#outstandingJobs.values())
+      outstandingJob.isWithdrawn = outstandingJob.work.kind === 'seeds';
   }
 
   /** If `isOver`, deletes the queue from Redis. Otherwise keeps it for a resume. */
   async close(isOver: boolean): Promise<void> {
     this.#endController.abort();
     if (this.#failureController.signal.aborted) return;
-    const { lost } = this.#options.server;
-    await unlessAborted(Promise.all(this.#backgroundLoops), lost);
-    if (isOver) await unlessAborted(this.#queue.obliterate({ force: true }), lost).catch(() => undefined);
+    const { lostSignal } = this.#options.server;
+    await unlessAborted(Promise.all(this.#backgroundLoops), lostSignal);
+    if (isOver)
+      await unlessAborted(this.#queue.obliterate({ force: true }), lostSignal).catch(() => undefined);
   }
 
   #send(): void {
@@ -159,13 +163,13 @@ export class QueueClient implements SeedRunner {
     // Derive the id from the plans, so that a resumed campaign reuses a job that may already have finished.
     const id = createHash('sha256').update(plans.join()).digest('hex').slice(0, 16);
     const answer = this.#submit(`seeds-${id}`, { kind: 'seeds', plans });
-    const out = this.#outstandingJobs.get(`seeds-${id}`)!;
+    const outstandingJob = this.#outstandingJobs.get(`seeds-${id}`)!;
     // Withdraw an aborted batch of runs on processes, which would occupy a worker for many seconds and delay shrinking.
     if (trialOf(this.#options.campaign).cost === 'processes')
-      batch[0]!.signal.addEventListener('abort', () => (out.isWithdrawn = true), { once: true });
+      batch[0]!.signal.addEventListener('abort', () => (outstandingJob.isWithdrawn = true), { once: true });
     const result = await answer;
-    for (const [at, { plan, signal, done }] of batch.entries())
-      if (!signal.aborted) done(this.#toOutcome(plan, result, at));
+    for (const [at, { plan, signal, onOutcome }] of batch.entries())
+      if (!signal.aborted) onOutcome(this.#toOutcome(plan, result, at));
   }
 
   #toOutcome(plan: Plan, result: JobOutcome, at: number): SeedOutcome {
@@ -223,10 +227,10 @@ export class QueueClient implements SeedRunner {
   async #fetchResult(id: string): Promise<boolean> {
     const job = (await this.#queue.getJob(id)) as Job<JobPayload, Result | null> | undefined;
     if (job?.finishedOn === undefined) return false;
-    const out = this.#outstandingJobs.get(id);
+    const outstandingJob = this.#outstandingJobs.get(id);
     this.#outstandingJobs.delete(id);
     // BullMQ keeps the reason of a failed attempt even when a later one succeeds.
-    out?.settle(job.returnvalue ?? new Error(`a worker failed: ${job.failedReason}`));
+    outstandingJob?.settle(job.returnvalue ?? new Error(`a worker failed: ${job.failedReason}`));
     // Remove the job only after its result is in the journal, from which a resume reads it.
     await new Promise((resolve) => setImmediate(resolve));
     await job.remove();
@@ -238,26 +242,26 @@ export class QueueClient implements SeedRunner {
    * consecutive.
    */
   async #removeWithdrawn(): Promise<void> {
-    for (const [id, out] of [...this.#outstandingJobs].reverse()) {
-      if (!out.isWithdrawn) continue;
+    for (const [id, outstandingJob] of [...this.#outstandingJobs].reverse()) {
+      if (!outstandingJob.isWithdrawn) continue;
       const state = await this.#queue.getJobState(id);
       // Without any live worker, an active job is abandoned: only workers detect stalled jobs.
       const isUnattended = state === 'waiting' || (state === 'active' && this.#workers === 0);
       // `remove` returns 0 if a worker has locked the job in the meantime.
       if (!isUnattended || (await this.#queue.remove(id)) === 0) continue;
       this.#outstandingJobs.delete(id);
-      out.settle({ kind: 'aborted' });
+      outstandingJob.settle({ kind: 'aborted' });
     }
   }
 
   /** Resubmits pending jobs that the server has lost. */
   async #resubmitLostJobs(): Promise<void> {
     const now = performance.now();
-    for (const [id, out] of this.#outstandingJobs) {
-      if (now - out.lastCheckedAt < JOB_CHECK_INTERVAL_MS) continue;
-      out.lastCheckedAt = now;
+    for (const [id, outstandingJob] of this.#outstandingJobs) {
+      if (now - outstandingJob.lastCheckedAt < JOB_CHECK_INTERVAL_MS) continue;
+      outstandingJob.lastCheckedAt = now;
       if ((await this.#queue.getJobState(id)) === 'unknown' && this.#outstandingJobs.has(id))
-        await this.#add(id, out.work, out.isUrgent);
+        await this.#add(id, outstandingJob.work, outstandingJob.isUrgent);
     }
   }
 
@@ -271,10 +275,10 @@ export class QueueClient implements SeedRunner {
         this.#cores = serving.reduce((sum, { cores }) => sum + cores, 0);
         this.#peakWorkers = Math.max(this.#peakWorkers, this.#cores);
         for (const { name, refuses } of all) {
-          const why = refuses[campaign.id];
-          if (why === undefined || this.#refusedWorkers.has(name)) continue;
+          const reason = refuses[campaign.id];
+          if (reason === undefined || this.#refusedWorkers.has(name)) continue;
           this.#refusedWorkers.add(name);
-          onRefusal(name, why);
+          onRefusal(name, reason);
         }
       } catch {
         // `#fetchAnswers` reports the error.

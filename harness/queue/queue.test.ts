@@ -56,15 +56,15 @@ describe.skipIf(!hasRedis)(needsRedis, { tags: ['deep'] }, () => {
 
   test('workers find the same failures as one machine, and explore receives the folder of a failing run and shrinks it', async () => {
     const worker = start('worker', '--jobs', '1');
-    const asked = await start(...EXPLORE);
+    const exploreProcess = await start(...EXPLORE);
     worker.kill('SIGTERM');
     expect((await worker).stdout).toMatch(/9 seeds run/);
-    const report = reportIn(asked);
-    const alone = reportIn(
+    const report = reportIn(exploreProcess);
+    const localReport = reportIn(
       await execa(process.execPath, [cliPath, ...EXPLORE, '--no-shrink'], { cwd: folder, reject: false }),
     );
-    expect({ ...report.tally, virtual: 0 }).toEqual({ ...alone.tally, virtual: 0 });
-    expect(report.marks).toEqual(alone.marks);
+    expect({ ...report.tally, virtual: 0 }).toEqual({ ...localReport.tally, virtual: 0 });
+    expect(report.marks).toEqual(localReport.marks);
     const [{ seed, folder: recorded, confirmed }] = report.recorded as [
       ExplorationReport['recorded'][number],
     ];
@@ -75,15 +75,15 @@ describe.skipIf(!hasRedis)(needsRedis, { tags: ['deep'] }, () => {
     await start('run', saved.plan!, '--out', 'again');
     const history = (run: string): string => readFileSync(join(folder, run, 'history.jsonl'), 'utf8');
     expect(history('again/latest') === history(recorded)).toBe(true);
-    expect(asked.stderr).toMatch(/to reproduce: +.*results\/small-shrunk/);
+    expect(exploreProcess.stderr).toMatch(/to reproduce: +.*results\/small-shrunk/);
     expect(existsSync(join(folder, 'results/small-shrunk'))).toBe(true);
   });
 
   test('a campaign is not resumed with a changed plan', async () => {
     const runs = join(folder, 'results/small');
     rmSync(runs, { recursive: true, force: true });
-    const asked = start('explore', 'small.yaml', '--seeds', '9', '--no-steer');
-    await new Promise((resolve) => asked.stdout.once('data', resolve));
+    const exploreProcess = start('explore', 'small.yaml', '--seeds', '9', '--no-steer');
+    await new Promise((resolve) => exploreProcess.stdout.once('data', resolve));
     // The campaign can be resumed once its journal has a header, which is written after its folder is created.
     const hasJournal = (): boolean =>
       existsSync(runs) &&
@@ -91,8 +91,8 @@ describe.skipIf(!hasRedis)(needsRedis, { tags: ['deep'] }, () => {
         (run) => statSync(join(runs, run, 'campaign.jsonl'), { throwIfNoEntry: false })?.size,
       );
     await vi.waitUntil(hasJournal, { timeout: 120_000 });
-    asked.kill('SIGINT');
-    await asked;
+    exploreProcess.kill('SIGINT');
+    await exploreProcess;
     const other = await start('explore', 'small.yaml', '--no-steer', '--resume', '--time', '3s');
     expect([other.exitCode, other.stderr]).toEqual([
       254,
@@ -102,7 +102,16 @@ describe.skipIf(!hasRedis)(needsRedis, { tags: ['deep'] }, () => {
 
   test('a seed whose queue worker is stopped three times is retried, and its next result is used', async () => {
     const correct = ['--set', 'system.bugs=[]', '--out', 'handed-over'];
-    const asked = start('explore', 'small.yaml', '--host', 'process', '--seeds', '1', '--json', ...correct);
+    const exploreProcess = start(
+      'explore',
+      'small.yaml',
+      '--host',
+      'process',
+      '--seeds',
+      '1',
+      '--json',
+      ...correct,
+    );
     // Stop a worker three times, which is as many attempts as a job has.
     for (let stops = 0; stops < 3; stops++) {
       const scratch = mkdtempSync(join(folder, 'tmp-'));
@@ -117,7 +126,7 @@ describe.skipIf(!hasRedis)(needsRedis, { tags: ['deep'] }, () => {
       expect((await stopped).stdout).toMatch(/0 seeds run/);
     }
     const last = start('worker');
-    const report = reportIn(await asked);
+    const report = reportIn(await exploreProcess);
     last.kill('SIGTERM');
     expect((await last).stdout).toMatch(/1 seed run/);
     expect(report.failures).toEqual([]);
@@ -126,18 +135,18 @@ describe.skipIf(!hasRedis)(needsRedis, { tags: ['deep'] }, () => {
 
   test('without a worker, explore explains how to start one and ends at --for without passing', async () => {
     const files = ['--out', 'unattended', '--trend', 'trend.jsonl'];
-    const asked = await start('explore', 'small.yaml', '--for', '6s', '--json', ...files);
-    expect(asked.stderr).toMatch(/0 seeds · no worker: .* worker --queue redis:/);
-    expect(asked.stderr).toContain('no seed ran');
+    const exploreProcess = await start('explore', 'small.yaml', '--for', '6s', '--json', ...files);
+    expect(exploreProcess.stderr).toMatch(/0 seeds · no worker: .* worker --queue redis:/);
+    expect(exploreProcess.stderr).toContain('no seed ran');
     expect(existsSync(join(folder, 'trend.jsonl'))).toBe(false);
-    expect([asked.exitCode, reportIn(asked).tally.seeds]).toEqual([2, 0]);
+    expect([exploreProcess.exitCode, reportIn(exploreProcess).tally.seeds]).toEqual([2, 0]);
   });
 
   test('when --for expires, a running seed finishes and queued seeds do not start', async () => {
     const worker = start('worker');
     await once(worker.stdout, 'data');
     const correct = ['--set', 'system.bugs=[]', '--time', '8s', '--out', 'timed'];
-    const asked = await start(
+    const exploreProcess = await start(
       'explore',
       'small.yaml',
       '--host',
@@ -149,7 +158,7 @@ describe.skipIf(!hasRedis)(needsRedis, { tags: ['deep'] }, () => {
     );
     worker.kill('SIGTERM');
     expect((await worker).stdout).toMatch(/^1 seed run/m);
-    expect(reportIn(asked).tally).toMatchObject({ seeds: 1, crashed: 0 });
+    expect(reportIn(exploreProcess).tally).toMatchObject({ seeds: 1, crashed: 0 });
   });
 
   test('a queue URL with a database number that the server lacks is rejected', async () => {

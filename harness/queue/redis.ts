@@ -23,7 +23,7 @@ export interface Server {
   /** A warning about the server's settings. */
   readonly warning: string | undefined;
   /** Aborts with a `QueueUnusable` when the server has not responded for too long. All connections are then closed. */
-  readonly lost: AbortSignal;
+  readonly lostSignal: AbortSignal;
   /** Returns how long the server has not responded, ms. */
   silenceMs(): number;
   close(): void;
@@ -47,7 +47,7 @@ const MAX_RETRY_DELAY_MS = 2000;
 /** Connects to the Redis server at `url`. Rejects with `QueueUnusable` if the server cannot be used. */
 export async function openServer(url: string, options: ServerOptions = {}): Promise<Server> {
   const { timeout = 60_000, signal = new AbortController().signal } = options;
-  const shown = shownUrl(url);
+  const displayUrl = shownUrl(url);
   const { bull, redis } = await importQueuePackages();
   let isOpen = false;
   let lastError: unknown;
@@ -65,25 +65,25 @@ export async function openServer(url: string, options: ServerOptions = {}): Prom
   client.on('error', (error) => (lastError = error));
   const connections = trackDuplicates(client);
   const limit = Math.min(timeout, FIRST_RESPONSE_MS);
-  const late = new AbortController();
-  const timer = setTimeout(() => late.abort(), limit);
+  const timerController = new AbortController();
+  const timer = setTimeout(() => timerController.abort(), limit);
   let info: string | undefined;
   try {
-    info = await unlessAborted(connect(client), AbortSignal.any([signal, late.signal]));
+    info = await unlessAborted(connect(client), AbortSignal.any([signal, timerController.signal]));
   } catch (error) {
     // A server without TLS treats the handshake as the start of a command, and waits for the rest.
     if (client.options.tls && String(lastError).includes('ETIMEDOUT'))
       throw new QueueUnusable(
-        `Redis at ${shown}: no TLS handshake within ${CONNECT_TIMEOUT_MS / 1000} s; use redis:// instead of rediss:// if the server has no TLS, or check for a firewall`,
+        `Redis at ${displayUrl}: no TLS handshake within ${CONNECT_TIMEOUT_MS / 1000} s; use redis:// instead of rediss:// if the server has no TLS, or check for a firewall`,
       );
-    throw new QueueUnusable(describeConnectionError(lastError ?? error, shown));
+    throw new QueueUnusable(describeConnectionError(lastError ?? error, displayUrl));
   } finally {
     clearTimeout(timer);
     if (info === undefined) client.disconnect();
   }
   if (info === undefined)
     throw new QueueUnusable(
-      `Redis at ${shown} did not respond within ${limit / 1000} s; it may be frozen or still loading`,
+      `Redis at ${displayUrl} did not respond within ${limit / 1000} s; it may be frozen or still loading`,
     );
   isOpen = true;
   const lost = new AbortController();
@@ -97,20 +97,20 @@ export async function openServer(url: string, options: ServerOptions = {}): Prom
     () => (signal.aborted ? Math.min(timeout, GRACE_MS) : timeout),
     () => {
       const seconds = Math.round(heartbeat.silenceMs / 1000);
-      const how =
+      const failureText =
         lastError === undefined
           ? `did not respond for ${seconds} s`
-          : `was unreachable for ${seconds} s: ${describeConnectionError(lastError, shown)}`;
-      lost.abort(new QueueUnusable(`Redis at ${shown} ${how}`));
+          : `was unreachable for ${seconds} s: ${describeConnectionError(lastError, displayUrl)}`;
+      lost.abort(new QueueUnusable(`Redis at ${displayUrl} ${failureText}`));
       close();
     },
   );
   return {
     bull,
     client,
-    displayUrl: shown,
+    displayUrl,
     warning: settingsWarning(info),
-    lost: lost.signal,
+    lostSignal: lost.signal,
     silenceMs: () => heartbeat.silenceMs,
     close,
   };
@@ -187,11 +187,11 @@ const ERROR_ADVICE: readonly (readonly [pattern: RegExp, said: string])[] = [
 ];
 
 /** Returns one line that says why the server cannot be used and what to do. */
-export function describeConnectionError(error: unknown, shown: string): string {
+export function describeConnectionError(error: unknown, displayUrl: string): string {
   const { message = String(error), code = '' } = error as { message?: string; code?: string };
   const text = `${code} ${message}`;
-  const said = ERROR_ADVICE.find(([pattern]) => pattern.test(text))?.[1];
-  return `Redis at ${shown}: ${said === undefined ? message : `${said} (${message})`}`;
+  const advice = ERROR_ADVICE.find(([pattern]) => pattern.test(text))?.[1];
+  return `Redis at ${displayUrl}: ${advice === undefined ? message : `${advice} (${message})`}`;
 }
 
 /** Returns a warning if the server's settings differ from those that BullMQ requires. */

@@ -22,13 +22,13 @@ export class WorkerRegistry<Notice> {
   /** Returns the live notices by id. Uses the server's clock, since the machines' clocks differ. */
   async read(): Promise<ReadonlyMap<string, Notice>> {
     const [now, all] = await Promise.all([this.#serverTime(), this.#client.hgetall(this.#key)]);
-    const there = new Map<string, Notice>();
+    const liveNotices = new Map<string, Notice>();
     for (const [id, text] of Object.entries(all)) {
       const { seen, notice } = JSON.parse(text) as { readonly seen: number; readonly notice: Notice };
-      if (now - seen < NOTICE_TTL_MS) there.set(id, notice);
+      if (now - seen < NOTICE_TTL_MS) liveNotices.set(id, notice);
       else if (now - seen > 100 * NOTICE_TTL_MS) await this.#client.hdel(this.#key, id);
     }
-    return there;
+    return liveNotices;
   }
 
   /** Renews `notice()` until the signal aborts, then deletes the notice. */

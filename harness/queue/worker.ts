@@ -72,46 +72,48 @@ interface ServedCampaign {
 /** Resolves when idle for too long or aborted. Rejects with `QueueUnusable` if the server is lost. */
 export async function runWorker(options: WorkerOptions): Promise<void> {
   const { server, name, abilities, threads, idle, onEvent, startThreads = seedThreads } = options;
-  const signal = AbortSignal.any([options.signal, server.lost]);
+  const signal = AbortSignal.any([options.signal, server.lostSignal]);
   /** Aborts when batches in progress are to be handed back unfinished. */
-  const giveUp = AbortSignal.any([abortAfterGrace(options.signal), server.lost]);
+  const giveUp = AbortSignal.any([abortAfterGrace(options.signal), server.lostSignal]);
   setMaxListeners(0, giveUp);
   const campaigns = new WorkerRegistry<CampaignNotice>(server.client, 'campaigns');
   const notices = new WorkerRegistry<WorkerNotice>(server.client, 'workers');
-  const served = new Map<string, ServedCampaign>();
+  const servedCampaigns = new Map<string, ServedCampaign>();
   const refuses: Record<string, string> = {};
-  const here = new AbortController();
-  const notice = (): WorkerNotice => ({ name, cores: threads, serves: [...served.keys()], refuses });
-  const posted = notices.keepRenewing(name, notice, here.signal);
+  const localController = new AbortController();
+  const notice = (): WorkerNotice => ({ name, cores: threads, serves: [...servedCampaigns.keys()], refuses });
+  const posted = notices.keepRenewing(name, notice, localController.signal);
   let busy = 0;
   let last = performance.now();
   /** Holds the folders of runs until they are packed. The first run creates it. */
-  const out = join(tmpdir(), `faultline-worker-${randomUUID()}`);
+  const resultsFolder = join(tmpdir(), `faultline-worker-${randomUUID()}`);
 
   while (!signal.aborted && (busy > 0 || performance.now() - last < idle)) {
-    const there = await unlessAborted(campaigns.read(), signal).catch(() => undefined);
-    for (const [id, campaign] of there ?? []) {
-      if (served.has(id) || refuses[id] !== undefined) continue;
-      const why = whyIneligible(campaign, abilities);
-      if (why === undefined) served.set(id, serve(campaign));
-      else refuses[id] = why;
-      onEvent(why === undefined ? { kind: 'joined', campaign } : { kind: 'refused', campaign, why });
+    const campaignNotices = await unlessAborted(campaigns.read(), signal).catch(() => undefined);
+    for (const [id, campaign] of campaignNotices ?? []) {
+      if (servedCampaigns.has(id) || refuses[id] !== undefined) continue;
+      const reason = whyIneligible(campaign, abilities);
+      if (reason === undefined) servedCampaigns.set(id, serve(campaign));
+      else refuses[id] = reason;
+      onEvent(
+        reason === undefined ? { kind: 'joined', campaign } : { kind: 'refused', campaign, why: reason },
+      );
       await unlessAborted(notices.publish(name, notice()), signal).catch(() => undefined);
     }
-    for (const [id, one] of served) {
-      if (there === undefined || there.has(id)) continue;
-      served.delete(id);
+    for (const [id, one] of servedCampaigns) {
+      if (campaignNotices === undefined || campaignNotices.has(id)) continue;
+      servedCampaigns.delete(id);
       onEvent({ kind: 'left', campaign: one.campaign });
       void leave(one);
     }
     await sleepUnlessAborted(500, signal);
   }
   // Finish the batches in progress and return their results.
-  await Promise.all([...served.values()].map(leave));
-  rmSync(out, { recursive: true, force: true });
-  here.abort();
-  await unlessAborted(posted, server.lost);
-  if (server.lost.aborted) throw server.lost.reason as QueueUnusable;
+  await Promise.all([...servedCampaigns.values()].map(leave));
+  rmSync(resultsFolder, { recursive: true, force: true });
+  localController.abort();
+  await unlessAborted(posted, server.lostSignal);
+  if (server.lostSignal.aborted) throw server.lostSignal.reason as QueueUnusable;
 
   function serve(campaign: CampaignNotice): ServedCampaign {
     const { limit, fallback, project } = campaign;
@@ -120,7 +122,7 @@ export async function runWorker(options: WorkerOptions): Promise<void> {
     const jobs = isCheap || project !== undefined ? threads : 1;
     const pool = isCheap
       ? startThreads({ threads, limit, memory: options.memory })
-      : seedProcesses({ jobs, limit, fallback, out, reproduce: () => [] });
+      : seedProcesses({ jobs, limit, fallback, resultsFolder, reproduce: () => [] });
     const worker = new server.bull.Worker<JobPayload, Result>(
       queueNameOf(campaign.id),
       async (job, token) => {
@@ -154,7 +156,7 @@ export async function runWorker(options: WorkerOptions): Promise<void> {
   }
 
   async function leave({ worker, threads: pool }: ServedCampaign): Promise<void> {
-    await unlessAborted(worker.close(server.lost.aborted), server.lost).catch(() => undefined);
+    await unlessAborted(worker.close(server.lostSignal.aborted), server.lostSignal).catch(() => undefined);
     await pool.close();
   }
 
@@ -181,7 +183,7 @@ export async function runWorker(options: WorkerOptions): Promise<void> {
       );
     const isCheap = trialOf(campaign).cost === 'thread';
     if (data.kind !== 'seeds') {
-      const task = { kind: data.kind, plan: fitted(data.plan), out: join(out, randomUUID()) };
+      const task = { kind: data.kind, plan: fitted(data.plan), out: join(resultsFolder, randomUUID()) };
       try {
         const run = await (isCheap ? runInThread(task, options.memory, giveUp) : makeRunFolder(task, signal));
         if (!isCheap) signal.throwIfAborted();

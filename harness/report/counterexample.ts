@@ -25,24 +25,27 @@ export function counterexampleOf(
   if (key?.counterexample == null) return undefined;
   const { operations, blocked, minimal } = key.counterexample;
   const sorted = [...operations].sort((a, b) => a.invoke - b.invoke);
-  const kept = sorted.slice(-MAX_OPERATIONS);
+  const keptOperations = sorted.slice(-MAX_OPERATIONS);
   return {
     key: key.key,
     of: key.operations,
     minimal,
     blocked,
-    operations: kept.map(({ invoke, complete, process, description, node, invoked, completed, needed }) => ({
-      id: invoke,
-      end: complete,
-      process: String(process),
-      text: truncateText(description),
-      needed: needed !== false,
-      node,
-      from: invoked / 1e6,
-      until: completed === null || complete === null ? null : completed / 1e6,
-    })),
+    operations: keptOperations.map(
+      ({ invoke, complete, process, description, node, invoked, completed, needed }) => ({
+        id: invoke,
+        end: complete,
+        process: String(process),
+        text: truncateText(description),
+        needed: needed !== false,
+        node,
+        from: invoked / 1e6,
+        until: completed === null || complete === null ? null : completed / 1e6,
+      }),
+    ),
     // Omit the linearization orders if the list of operations was truncated.
-    orders: model === undefined || kept.length < sorted.length ? [] : ordersOf(key.counterexample, model),
+    orders:
+      model === undefined || keptOperations.length < sorted.length ? [] : ordersOf(key.counterexample, model),
   };
 }
 

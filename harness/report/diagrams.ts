@@ -16,10 +16,10 @@ export async function diagramsOf(
   const file = findMessageLog(history);
   if (file === undefined) return [];
   const diagrams: Diagram[] = [];
-  for (const asked of operations) {
-    const way = await traceOperation(file, asked);
-    if (way === undefined) continue;
-    diagrams.push({ title: titleOf(asked), lines: drawTrace(way, WIDTH) });
+  for (const operation of operations) {
+    const trace = await traceOperation(file, operation);
+    if (trace === undefined) continue;
+    diagrams.push({ title: titleOf(operation), lines: drawTrace(trace, WIDTH) });
   }
   return diagrams;
 }
@@ -27,8 +27,8 @@ export async function diagramsOf(
 /** Formats a diagram's title, such as `op 18, process 0, add 4, 2.251 s: ok`. */
 export function titleOf({ invocation, completion }: TracedOperation): string {
   const { index, process, f, key, value, time } = invocation;
-  const did = [f, key, value === undefined || value === null ? undefined : formatValue(value)];
-  const what = did.filter((part) => part !== undefined).join(' ');
+  const parts = [f, key, value === undefined || value === null ? undefined : formatValue(value)];
+  const description = parts.filter((part) => part !== undefined).join(' ');
   const node = completion?.node === undefined ? '' : ` by ${completion.node}`;
-  return `op ${index}, process ${process}, ${what}, ${formatRunTime(time / 1e6)}: ${completion?.type ?? 'never ended'}${node}`;
+  return `op ${index}, process ${process}, ${description}, ${formatRunTime(time / 1e6)}: ${completion?.type ?? 'never ended'}${node}`;
 }

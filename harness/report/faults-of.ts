@@ -20,10 +20,10 @@ export class FaultDescriptions {
     this.end = Math.max(this.end, time);
     if (typeof process !== 'string' || !f.endsWith('.start')) return;
     if (type === 'invoke') return void this.#lastInvokedAt.set(process, time);
-    const about = memberOf(value, 'about');
-    if (typeof about !== 'string') return;
+    const description = memberOf(value, 'about');
+    if (typeof description !== 'string') return;
     for (const start of [time, this.#lastInvokedAt.get(process)])
-      this.#descriptionsByStart.set(`${process} ${start}`, truncateText(about));
+      this.#descriptionsByStart.set(`${process} ${start}`, truncateText(description));
   }
 
   /** `start` is the time in ns at which the start of the fault was invoked or completed. */
@@ -43,13 +43,13 @@ export function faultsOf(
     .toSorted((a, b) => (a.started ?? a.from) - (b.started ?? b.from))
     .map(({ fault, lane, targets, parameters, from, started, until, ok, fail, info, firstOk }) => {
       const names = Array.isArray(targets) ? targets.map(String) : [];
-      const about =
+      const description =
         descriptions.get(lane, started ?? from) ??
         (names.length > 0 ? names.join(' ') : describeParameters(parameters));
       return {
         name: fault,
         targets: names,
-        about: `${about}${lane === `nemesis-${MANUAL_LANE_NAME}` ? ' (by hand)' : ''}`,
+        about: `${description}${lane === `nemesis-${MANUAL_LANE_NAME}` ? ' (by hand)' : ''}`,
         from: (started ?? from) / 1e6,
         until:
           (until ?? Math.max(descriptions.end, ...windows.map((other) => other.until ?? other.from))) / 1e6,

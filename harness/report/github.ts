@@ -23,26 +23,28 @@ const MAX_SUMMARY_BYTES = 1_000_000;
 /** Returns the workflow commands, one per line. */
 export function annotationCommands(cases: readonly TestCase[]): readonly string[] {
   const red = cases.filter(({ status }) => isFailingStatus(status));
-  const shown = red.length > MAX_ANNOTATIONS ? red.slice(0, MAX_ANNOTATIONS - 1) : red;
-  const more = red.length - shown.length;
+  const shownFailures = red.length > MAX_ANNOTATIONS ? red.slice(0, MAX_ANNOTATIONS - 1) : red;
+  const omittedCount = red.length - shownFailures.length;
   return [
-    ...shown.map(({ file, suite, headline, failure }) => {
+    ...shownFailures.map(({ file, suite, headline, failure }) => {
       const title = `${suite}: ${headline}`;
       return `::error file=${escapeProperty(printableLine(file))},title=${escapeProperty(printableLine(title))}::${escapeData(printable(failureLines(failure).join('\n')))}`;
     }),
-    ...(more > 0 ? [`::error::${more} more test cases failed; see the log and the summary`] : []),
+    ...(omittedCount > 0
+      ? [`::error::${omittedCount} more test cases failed; see the log and the summary`]
+      : []),
   ];
 }
 
 export function stepSummary(cases: readonly TestCase[]): string {
   const done = cases.filter(({ status }) => status !== 'left out');
-  const met = done.filter(({ status }) => status === 'met').length;
+  const metCount = done.filter(({ status }) => status === 'met').length;
   const rows = cases.map(
     ({ status, suite, seed = '', headline, ops = '', seconds }) =>
       `| ${OUTCOME_SYMBOLS[status]} | ${escapeCell(suite)} | ${seed} | ${escapeCell(headline)} | ${ops} | ${seconds.toFixed(1)} s |`,
   );
   const head = [
-    `### Faultline: ${met} of ${done.length} as expected`,
+    `### Faultline: ${metCount} of ${done.length} as expected`,
     '',
     '| | plan | seed | verdict | operations | time |',
     '|---|---|---|---|---|---|',
@@ -56,16 +58,16 @@ export function stepSummary(cases: readonly TestCase[]): string {
 }
 
 /** Appends to `head` as many failure descriptions as fit in `bytes`, and a count of those omitted. */
-function fitFailures(bytes: number, head: string, stories: readonly string[]): string {
+function fitFailures(bytes: number, head: string, failureTexts: readonly string[]): string {
   const texts = [head];
   let left = bytes - Buffer.byteLength(head);
-  for (const [index, story] of stories.entries()) {
-    left -= Buffer.byteLength(story) + 1;
+  for (const [index, text] of failureTexts.entries()) {
+    left -= Buffer.byteLength(text) + 1;
     if (left < 0) {
-      texts.push(`\n${stories.length - index} more test cases failed; see the log.`);
+      texts.push(`\n${failureTexts.length - index} more test cases failed; see the log.`);
       break;
     }
-    texts.push(story);
+    texts.push(text);
   }
   return `${texts.join('\n')}\n`;
 }

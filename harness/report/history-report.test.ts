@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { reportOfHistory } from './history-report.ts';
 
-const silentProgress = { read: () => {}, checked: () => {}, clear: () => {} };
+const silentProgress = { read: () => {}, reportDecidedKeys: () => {}, clear: () => {} };
 
 test('the report on a history from another tool uses the given options and invents no run details', async () => {
   const folder = mkdtempSync(join(tmpdir(), 'faultline-report-'));

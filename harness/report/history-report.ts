@@ -3,7 +3,7 @@ import type { CheckResult } from '../../checkers/types.ts';
 import type { Op } from '../../history/op.ts';
 import type { Progress } from '../judge/check-progress.ts';
 import { prepare, type CheckRequest } from '../judge/prepare.ts';
-import { judgePrepared } from '../judge/judged.ts';
+import { judgePreparedHistory } from '../judge/judged.ts';
 import { readTranslatedOps } from '../interpret/read-translated.ts';
 import type { RunVerdict } from '../store/verdict.ts';
 import { shellWord } from '../words/shell-words.ts';
@@ -29,13 +29,13 @@ export async function reportOfHistory(
   typed: readonly string[],
   progress: Progress,
 ): Promise<HistoryReport> {
-  const { prepared, judged, explanation } = await judgePrepared(
+  const { preparedHistory, judged, explanation } = await judgePreparedHistory(
     await prepare(path, checkRequest, false, progress),
     checkRequest,
     progress,
   );
-  const { history, about } = prepared;
-  const judgeOptions = prepared.judgeOptions(progress);
+  const { history, about } = preparedHistory;
+  const judgeOptions = preparedHistory.judgeOptions(progress);
   const series = new Series();
   const descriptions = new FaultDescriptions();
   const checks = judged.checks as readonly CheckResult[] as RunVerdict['checks'];
@@ -45,7 +45,7 @@ export async function reportOfHistory(
     descriptions.push(op);
     excerpt?.push(op);
   };
-  await readTranslatedOps(history, push, judgeOptions.reading);
+  await readTranslatedOps(history, push, judgeOptions.readOptions);
   const html = runPageHtml({
     kind: 'History',
     title: path,

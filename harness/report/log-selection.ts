@@ -29,7 +29,7 @@ function closestLines(
   node: number,
 ): Pick<NodeLogs, 'lines' | 'gaps'> {
   const distances = Array.from(read(), ({ time }) =>
-    times.reduce((least, other) => Math.min(least, Math.abs(time - other)), Infinity),
+    times.reduce((min, other) => Math.min(min, Math.abs(time - other)), Infinity),
   );
   const sorted = Float64Array.from(distances).sort();
   const threshold = sorted[Math.min(limit, sorted.length) - 1] ?? 0;

@@ -40,11 +40,13 @@ export function runStatusOf({ verdict, wasRun, round }: ReportedRun): RunStatus 
 export function headlineOf(run: ReportedRun): string {
   const { verdict, failure } = run;
   if (verdict === undefined) return failure ?? 'no verdict';
-  const why = hasOnlyKnownFindings(verdict) ? ', with only known findings' : ', which the plan allows';
-  const allowed = runStatusOf(run) === 'allowed' ? why : '';
-  const said = `${verdict.verdict}, expected ${verdict.expect}${allowed}`;
+  const reasonSuffix = hasOnlyKnownFindings(verdict)
+    ? ', with only known findings'
+    : ', which the plan allows';
+  const allowed = runStatusOf(run) === 'allowed' ? reasonSuffix : '';
+  const headline = `${verdict.verdict}, expected ${verdict.expect}${allowed}`;
   const pattern = (verdict.explanation as Explanation | null)?.pattern;
-  return pattern === undefined ? said : `${said}: ${pattern}`;
+  return pattern === undefined ? headline : `${headline}: ${pattern}`;
 }
 
 export function failureSummaryOf({
@@ -53,18 +55,20 @@ export function failureSummaryOf({
   folder,
 }: Pick<ReportedRun, 'verdict' | 'failure' | 'folder'>): FailureSummary {
   if (verdict === undefined) return { reasons: failure?.split('\n') ?? [], proof: [], commands: [], folder };
-  const against = (verdict.checks as readonly CheckResult[]).filter((check) => check.verdict !== 'valid');
+  const failedChecks = (verdict.checks as readonly CheckResult[]).filter(
+    (check) => check.verdict !== 'valid',
+  );
   const { explanation } = verdict;
   return {
     reasons: [
-      ...against.flatMap(({ checker, summary, anomalies = [] }) =>
+      ...failedChecks.flatMap(({ checker, summary, anomalies = [] }) =>
         [summary, ...anomalies.flatMap((one) => (summary.includes(one.summary) ? [] : [one.summary]))].map(
           (text) => `${checker}: ${text}`,
         ),
       ),
-      ...(explanation == null || repeatsProof(explanation, against) ? [] : explanation.sentences),
+      ...(explanation == null || repeatsProof(explanation, failedChecks) ? [] : explanation.sentences),
     ],
-    proof: proofLines(against).map(stripVTControlCharacters),
+    proof: proofLines(failedChecks).map(stripVTControlCharacters),
     commands: verdict.reproduce,
     folder,
   };

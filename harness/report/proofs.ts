@@ -9,9 +9,9 @@ import type { TransactionProof } from './page/data.ts';
 /** A run with an SQL client adds the `statements` of the proof's transactions. */
 export type Proof = TransactionsDetails['broken'][number] & { readonly statements?: readonly string[] };
 
-/** Returns a suffix such as ` · 3 more like it`, or '' if `more` is 0. */
-export function similarCountSuffix(more = 0): string {
-  return more === 0 ? '' : ` · ${count(more)} more like it`;
+/** Returns a suffix such as ` · 3 more like it`, or '' if `similarCount` is 0. */
+export function similarCountSuffix(similarCount = 0): string {
+  return similarCount === 0 ? '' : ` · ${count(similarCount)} more like it`;
 }
 
 /** Formats the heading of a proof, such as `write skew (G2-item)`. */

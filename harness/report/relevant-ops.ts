@@ -9,9 +9,11 @@ const MAX_RELEVANT_OPS = 6;
 export function relevantOps(checks: RunVerdict['checks']): readonly number[] {
   const { operations = [], blocked } = invalidKeys(checks)[0]?.counterexample ?? {};
   const others = operations.filter(({ invoke, needed }) => invoke !== blocked && needed !== false);
-  const everywhere = checks.find(({ checker, verdict }) => checker === 'everywhere' && verdict === 'invalid');
+  const convergence = checks.find(
+    ({ checker, verdict }) => checker === 'everywhere' && verdict === 'invalid',
+  );
   // The cast is safe: `details` has the type that the checker documents for its result.
-  const details = everywhere?.details as unknown as ConvergenceDetails | null | undefined;
+  const details = convergence?.details as unknown as ConvergenceDetails | null | undefined;
   return (
     [
       ...(blocked === undefined ? [] : [blocked]),

@@ -202,8 +202,8 @@ describe('GitHub', () => {
   test("a plan's name or a response cannot inject a workflow command or markup", () => {
     const wild = '::error::x\n::set-output name=a::b%0A,title=y <b>|`\u001b[31m';
     const runs = [reportedRun({ plan: wild, file: wild, verdict: undefined, failure: wild })];
-    const [line, ...more] = annotations(runs);
-    expect(more).toEqual([]);
+    const [line, ...otherLines] = annotations(runs);
+    expect(otherLines).toEqual([]);
     expect(line).toMatch(/^::error file=[^\n,:]*,title=[^\n,:]*::[^\n]*$/);
     expect(line).not.toContain('\u001b');
     const summary = stepSummary(runs);
@@ -218,13 +218,13 @@ describe('GitHub', () => {
     expect(lines.at(-1)).toBe('::error::3 more test cases failed; see the log and the summary');
   });
 
-  test('the summary fits the size limit of GitHub for any number of runs', () => {
+  test('the GitHub step summary stays within its size limit for any number of runs', () => {
     const summary = stepSummary(Array.from({ length: 3000 }, () => invalidRun));
     expect(Buffer.byteLength(summary)).toBeLessThan(2 ** 20);
     expect(summary).toMatch(/\n\d+ more test cases failed; see the log\.\n$/);
   });
 
-  test('the step summary lists every run', () => {
+  test('the GitHub step summary lists every run', () => {
     expect(stepSummary(allRuns)).toMatchSnapshot();
   });
 });

@@ -16,8 +16,8 @@ export interface RunCommand {
 
 /** Returns a path as a word of a command that is typed in the current directory. */
 export function formatPathArgument(path: string): string {
-  const near = relative(process.cwd(), path) || '.';
-  return shellWord(near.startsWith('-') ? `./${near}` : near);
+  const relativePath = relative(process.cwd(), path) || '.';
+  return shellWord(relativePath.startsWith('-') ? `./${relativePath}` : relativePath);
 }
 
 /** `signature` selects one of the run's findings. Returns no commands for a run without findings. */

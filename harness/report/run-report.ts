@@ -75,7 +75,7 @@ export async function renderRunReport(
       ...diagnosticCommands(folder, verdict),
     ],
     stacks: readStackLines(folder.path),
-    why: readWhy(folder.path),
+    whyReport: readWhy(folder.path),
     proofs: drawnProofs(verdict.checks),
     logs: selectLogs(folder.nodes, logEpochOf(folder.path, verdict) ?? 0, timesOfInterest(run)),
     logLinks: Object.fromEntries(logLinks),
@@ -91,14 +91,14 @@ async function readRunHistory(
 ): Promise<Pick<RunPage, 'history' | 'series' | 'faults' | 'diagrams'> & { readonly invoked: number }> {
   const evidence = verdict === 'invalid' ? evidenceOf(checks, explanation) : undefined;
   const relevant = relevantOps(checks);
-  const traced = new OperationFinder(
+  const operationFinder = new OperationFinder(
     relevant.length > 0 ? relevant : (evidence?.indexes.slice(0, MAX_DIAGRAMS) ?? []),
   );
   const [series, descriptions] = [new Series(), new FaultDescriptions()];
   const excerpt = evidence && new Excerpt(evidence);
   let invoked = 0;
   await readOps(folder.history, (op) => {
-    for (const collector of [series, descriptions, traced, excerpt]) collector?.push(op);
+    for (const collector of [series, descriptions, operationFinder, excerpt]) collector?.push(op);
     if (isClientOp(op) && op.type === 'invoke') invoked++;
   });
   return {
@@ -106,7 +106,7 @@ async function readRunHistory(
     history: excerpt?.finish() ?? null,
     series: series.finish(),
     faults: faultsOf(checks, descriptions),
-    diagrams: await diagramsOf(folder.history, traced.found),
+    diagrams: await diagramsOf(folder.history, operationFinder.foundOperations),
   };
 }
 
@@ -136,5 +136,5 @@ function checksOf(verdict: RunVerdict, invoked: number): RunPage['checks'] {
 function verdictOf({ verdict, path }: RunFolder): RunVerdict {
   const read = readVerdict(verdict);
   if ('verdict' in read) return read.verdict;
-  throw new NoRunError(read.missing ? `${path} ${read.problem}` : read.problem);
+  throw new NoRunError(read.isMissing ? `${path} ${read.problem}` : read.problem);
 }

@@ -3,17 +3,17 @@ import { expect, test } from 'vitest';
 import type { Op } from '../../history/op.ts';
 import { Series } from './series.ts';
 
-/** Returns the two ops of an operation that starts at `at` and takes `took` ms. */
+/** Returns the two ops of an operation that starts at `at` and takes `latency` ms. */
 function operation(
   process: number,
   at: number,
-  took: number,
+  latency: number,
   type: 'ok' | 'fail' | 'info',
 ): readonly [Op, Op] {
   const op = { index: 0, process, f: 'read' } as const;
   return [
     { ...op, time: at * 1e6, type: 'invoke' },
-    { ...op, time: (at + took) * 1e6, type },
+    { ...op, time: (at + latency) * 1e6, type },
   ];
 }
 
@@ -62,16 +62,16 @@ test('the time series of a run of any length has at most 300 buckets, which coun
       }),
       (times) => {
         const series = new Series();
-        const ops = times.flatMap(([at, took], process) => operation(process, at, took, 'ok'));
+        const ops = times.flatMap(([at, latency], process) => operation(process, at, latency, 'ok'));
         for (const op of ops.sort((a, b) => a.time - b.time)) series.push(op);
         const { width, buckets } = series.finish();
         expect(buckets.length).toBeLessThanOrEqual(300);
         expect(buckets.reduce((sum, { ok }) => sum + ok, 0)).toBe(times.length);
         for (const [index, { ok }] of buckets.entries()) {
-          const inside = times.filter(
-            ([at, took]) => Math.min(buckets.length - 1, Math.floor((at + took) / width)) === index,
+          const timesInBucket = times.filter(
+            ([at, latency]) => Math.min(buckets.length - 1, Math.floor((at + latency) / width)) === index,
           ).length;
-          expect(ok).toBe(inside);
+          expect(ok).toBe(timesInBucket);
         }
       },
     ),

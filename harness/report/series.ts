@@ -81,13 +81,13 @@ export class Series {
   /** Merges adjacent buckets in pairs, doubling their width. */
   #widenBuckets(): void {
     this.#width *= 2;
-    const joined: OpenBucket[] = [];
+    const joinedBuckets: OpenBucket[] = [];
     for (let at = 0; at < this.#buckets.length; at += 2) {
       const [a, b] = [this.#buckets[at]!, this.#buckets[at + 1]];
       if (b !== undefined) mergeBuckets(a, b);
-      joined.push(a);
+      joinedBuckets.push(a);
     }
-    this.#buckets = joined;
+    this.#buckets = joinedBuckets;
   }
 }
 

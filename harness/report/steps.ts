@@ -96,11 +96,11 @@ function reachableStates(
 ): readonly OrderStep['reachable'][] {
   const layers: OrderStep['reachable'][] = [];
   let beginnings: readonly OrderPrefix[] = [{ state: model.init(), remainingOperations: operations }];
-  let more = false;
+  let hasMore = false;
   const isSame = model.equal?.bind(model) ?? Object.is;
   while (beginnings.length > 0) {
     const states = [...new Set(beginnings.map(({ state }) => describeState(model, state)))];
-    layers.push({ states: states.slice(0, MAX_STATES), more: more || states.length > MAX_STATES });
+    layers.push({ states: states.slice(0, MAX_STATES), more: hasMore || states.length > MAX_STATES });
     const next = new Map<string, OrderPrefix[]>();
     let count = 0;
     for (const { state, remainingOperations } of beginnings) {
@@ -113,7 +113,7 @@ function reachableStates(
         const alike = next.get(name) ?? [];
         if (alike.some((other) => isSame(other.state, after))) continue;
         if (count++ >= MAX_PREFIXES) {
-          more = true;
+          hasMore = true;
           continue;
         }
         next.set(name, [...alike, { state: after, remainingOperations: rest }]);

@@ -35,8 +35,8 @@ export interface TestCase {
 
 export const NO_FAILURE: FailureSummary = { reasons: [], proof: [], commands: [], folder: undefined };
 
-export function isFailingStatus(standing: RunStatus): boolean {
-  return standing !== 'met' && standing !== 'allowed' && standing !== 'left out';
+export function isFailingStatus(runStatus: RunStatus): boolean {
+  return runStatus !== 'met' && runStatus !== 'allowed' && runStatus !== 'left out';
 }
 
 /** Returns the test case of a finding. It is named by its signature, so that a CI server can track it across runs. */

@@ -43,12 +43,12 @@ const requestsOf = (history: readonly Op[]): readonly string[] =>
   history.filter((op) => isClientOp(op) && op.type === 'invoke').map(({ f, key }) => `${f} ${key}`);
 
 async function expectBranches(plan: Plan, first: number, second: number): Promise<void> {
-  const once = withBranch(plan, { at: first, seed: 7 });
-  const twice = withBranch(once, { at: second, seed: 8 });
+  const oneBranchPlan = withBranch(plan, { at: first, seed: 7 });
+  const twoBranchPlan = withBranch(oneBranchPlan, { at: second, seed: 8 });
   const [original, child, grandchild] = [
     await historyOf(plan),
-    await historyOf(once),
-    await historyOf(twice),
+    await historyOf(oneBranchPlan),
+    await historyOf(twoBranchPlan),
   ];
   expect(faultStarts(opsBetween(original, 0, first))).not.toEqual([]);
   expect(opsBetween(child, 0, first)).toEqual(opsBetween(original, 0, first));
@@ -58,7 +58,7 @@ async function expectBranches(plan: Plan, first: number, second: number): Promis
   expect(faultStarts(opsBetween(child, first))[0]).not.toBe(faultStarts(opsBetween(original, first))[0]);
   expect(opsBetween(grandchild, 0, second)).toEqual(opsBetween(child, 0, second));
   expect(grandchild).not.toEqual(child);
-  expect(await historyOf(planOf(stringifyPlan(twice)))).toEqual(grandchild);
+  expect(await historyOf(planOf(stringifyPlan(twoBranchPlan)))).toEqual(grandchild);
 }
 
 test('a branch of a simulated run repeats its prefix, continues with new random choices, and can be saved and branched again', () =>

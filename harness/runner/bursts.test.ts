@@ -12,7 +12,7 @@ test("operations are generated at the burst rate during each burst, and at the w
   });
   const perSecond = Array<number>(6).fill(0);
   for (let now = 0; now < 6000;) {
-    const next = source.next(now, [{ client: 0, process: 0 }])!;
+    const next = source.nextOperation(now, [{ client: 0, process: 0 }])!;
     if ('wait' in next) now += next.wait;
     else perSecond[Math.floor(now / 1000)]!++;
   }

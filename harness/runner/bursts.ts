@@ -15,8 +15,8 @@ export class BurstClock {
   /** Converts the run's time to the source's time. */
   toSourceTime(now: number): number {
     const { after, every, for: length } = this.#burst;
-    const since = Math.max(0, now - after);
-    const inBursts = Math.floor(since / every) * length + Math.min(since % every, length);
+    const elapsed = Math.max(0, now - after);
+    const inBursts = Math.floor(elapsed / every) * length + Math.min(elapsed % every, length);
     return now + (this.#burstSpeed - 1) * inBursts;
   }
 

@@ -4,7 +4,7 @@ import type { ClientHold, Clients } from '../../nemesis/clients.ts';
 interface ActiveClientHold {
   readonly clients: ReadonlySet<number>;
   readonly holdsResults: boolean;
-  invoked: number;
+  invokedCount: number;
   delayedResultCount: number;
 }
 
@@ -20,23 +20,23 @@ export class ClientHolds implements Clients {
     this.#onChange = onChange;
   }
 
-  hold(clients: readonly number[], holdsResults: boolean): ClientHold {
-    const hold: ActiveClientHold = {
+  holdClients(clients: readonly number[], holdsResults: boolean): ClientHold {
+    const activeClientHold: ActiveClientHold = {
       clients: new Set(clients),
       holdsResults,
-      invoked: 0,
+      invokedCount: 0,
       delayedResultCount: 0,
     };
-    this.#holds.add(hold);
+    this.#holds.add(activeClientHold);
     this.#onChange();
     return {
       release: () => {
-        this.#holds.delete(hold);
+        this.#holds.delete(activeClientHold);
         const results = [...this.#results];
         this.#results.clear();
         for (const [client, deliver] of results) this.deliverWhenReleased(client, deliver);
         this.#onChange();
-        return { invoked: hold.invoked, delayed: hold.delayedResultCount };
+        return { invoked: activeClientHold.invokedCount, delayed: activeClientHold.delayedResultCount };
       },
     };
   }
@@ -53,7 +53,7 @@ export class ClientHolds implements Clients {
 
   /** Counts an invocation by a suspended client. Call for every invocation; the counts show whether a fault worked. */
   countInvocation(client: number): void {
-    for (const hold of this.#holds) if (hold.clients.has(client)) hold.invoked++;
+    for (const hold of this.#holds) if (hold.clients.has(client)) hold.invokedCount++;
   }
 
   /** Calls `deliver` immediately, or after the end of the fault that withholds the client's results. */

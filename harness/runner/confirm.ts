@@ -9,22 +9,22 @@ type OnlineViolation = Pick<NonNullable<RunVerdict['seen']>, 'checker' | 'index'
  * is then wrong, so nothing is proven.
  */
 export function withOnlineConfirmation<T extends Pick<RunVerdict, 'verdict' | 'checks'>>(
-  seen: OnlineViolation | undefined,
-  judged: T,
+  onlineViolation: OnlineViolation | undefined,
+  judgeResult: T,
 ): T {
-  const whole = judged.checks.find(({ checker }) => checker === seen?.checker);
-  if (seen === undefined || whole?.verdict !== 'valid') return judged;
-  const summary = `op ${seen.index}, ${seen.description}, was reported as a violation during the run, but the full check does not confirm it; this is a bug in Faultline, please report it`;
-  return withUnknownResult(judged, 'online', summary);
+  const offlineResult = judgeResult.checks.find(({ checker }) => checker === onlineViolation?.checker);
+  if (onlineViolation === undefined || offlineResult?.verdict !== 'valid') return judgeResult;
+  const summary = `op ${onlineViolation.index}, ${onlineViolation.description}, was reported as a violation during the run, but the full check does not confirm it; this is a bug in Faultline, please report it`;
+  return withUnknownResult(judgeResult, 'online', summary);
 }
 
 /** Adds an `unknown` check result if there is a `summary`. */
 export function withUnknownResult<T extends Pick<RunVerdict, 'verdict' | 'checks'>>(
-  judged: T,
+  judgeResult: T,
   checker: string,
   summary: string | undefined,
 ): T {
-  if (summary === undefined) return judged;
-  const checks = [...judged.checks, { checker, verdict: 'unknown' as const, summary, details: null }];
-  return { ...judged, verdict: composeVerdicts(checks.map(({ verdict }) => verdict)), checks };
+  if (summary === undefined) return judgeResult;
+  const checks = [...judgeResult.checks, { checker, verdict: 'unknown' as const, summary, details: null }];
+  return { ...judgeResult, verdict: composeVerdicts(checks.map(({ verdict }) => verdict)), checks };
 }

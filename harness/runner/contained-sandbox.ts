@@ -32,9 +32,9 @@ export function startContainedSandbox(container: OuterContainer, start: SandboxS
   const post = (message: MessageToContainer): void => relay.postMessage(message);
   const channel = Object.assign(new EventEmitter(), { postMessage: (message: unknown) => post({ message }) });
   let end: SandboxEnd | undefined;
-  relay.on('message', (given: MessageFromContainer) => {
-    if ('end' in given) end = given.end;
-    else channel.emit('message', given.message);
+  relay.on('message', (message: MessageFromContainer) => {
+    if ('end' in message) end = message.end;
+    else channel.emit('message', message.message);
   });
   const variables = Object.entries(start.env).filter(
     ([name]) => name !== 'TMPDIR' && (container.files === 'machine' || !MACHINE_VARIABLES.test(name)),
@@ -47,7 +47,7 @@ export function startContainedSandbox(container: OuterContainer, start: SandboxS
   return {
     channel,
     output: [client.stderr],
-    ended: exit.then((how) => end ?? { how, abandoned: undefined }),
+    whenEnded: exit.then((exitDescription) => end ?? { how: exitDescription, abandoned: undefined }),
     kill: () => void client.stdin.destroy(),
   };
 }

@@ -15,11 +15,11 @@ const postToHarness = (message: MessageFromContainer): void => harnessChannel.po
 let sandbox: Promise<SandboxProcess> | undefined;
 let isAbandoned = false;
 
-harnessChannel.on('message', (given: MessageToContainer) => {
-  if ('start' in given) sandbox = startInContainer(given.start, given.cwd);
+harnessChannel.on('message', (message: MessageToContainer) => {
+  if ('start' in message) sandbox = startInContainer(message.start, message.cwd);
   else
     void sandbox?.then(({ channel }) =>
-      (channel as ChildProcess).send(given.message as object, () => undefined),
+      (channel as ChildProcess).send(message.message as object, () => undefined),
     );
 });
 process.stdin.once('close', () => {
@@ -41,7 +41,7 @@ async function startInContainer(request: SandboxStartRequest, cwd: string): Prom
   const started = await startSandbox({ ...request, env: { ...sandboxEnvironment(), ...request.env } });
   started.channel.on('message', (message) => postToHarness({ message }));
   for (const stream of started.output) stream.on('data', (chunk: Buffer) => process.stderr.write(chunk));
-  void started.ended.then((end) => {
+  void started.whenEnded.then((end) => {
     for (const [inVolume, inRun] of data) {
       spawnSync('umount', ['--no-mtab', '--lazy', inRun]);
       // Sockets and owners cannot be copied to every file system, so errors are ignored.

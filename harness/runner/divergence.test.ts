@@ -55,9 +55,9 @@ test('a simulation with one different random number diverges there, and the numb
     await simulate(resolved.plan, { trace: (line) => lines.push(line) });
     return lines;
   };
-  const [one, again, other] = [await traced(), await traced(), await traced('seeds.disks=9')];
-  expect(again).toEqual(one);
-  const where = await firstDivergence(fileOf('one', one), fileOf('other', other));
-  expect(where?.first).toMatch(/^draw n\d: fsync = /);
-  expect(where?.second).toMatch(/^draw n\d: fsync = /);
+  const [one, rerun, other] = [await traced(), await traced(), await traced('seeds.disks=9')];
+  expect(rerun).toEqual(one);
+  const divergence = await firstDivergence(fileOf('one', one), fileOf('other', other));
+  expect(divergence?.first).toMatch(/^draw n\d: fsync = /);
+  expect(divergence?.second).toMatch(/^draw n\d: fsync = /);
 });

@@ -20,8 +20,8 @@ export interface Divergence {
 const CONTEXT_LINES = 5;
 
 /** Compares two trace files line by line. Returns undefined if they are equal. */
-export async function firstDivergence(one: string, two: string): Promise<Divergence | undefined> {
-  const [a, b] = [readLines(one), readLines(two)];
+export async function firstDivergence(one: string, other: string): Promise<Divergence | undefined> {
+  const [a, b] = [readLines(one), readLines(other)];
   const before: string[] = [];
   try {
     for (let line = 1; ; line++) {

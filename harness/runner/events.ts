@@ -45,7 +45,7 @@ export type RunEvent =
     }
   /** Online checking has stopped. The history will only be checked after the run. */
   | { readonly kind: 'watch-lost'; readonly reason: string; readonly ms: number }
-  /** A node's polled status. This event and the next four are emitted only for a live observer (`RunOptions.live`). */
+  /** A node's polled status. This event and the next four are emitted only for a live observer (`RunOptions.liveControl`). */
   | { readonly kind: 'look'; readonly look: PolledNode; readonly ms: number }
   /** Node states according to the host, after a nemesis step. */
   | { readonly kind: 'states'; readonly states: readonly NodeOnHost[]; readonly ms: number }

@@ -20,14 +20,14 @@ export interface ReplaySettings {
 
 export interface RunOptions extends ReplaySettings {
   /** Parent directory of run folders. */
-  readonly out: string;
+  readonly resultsFolder: string;
   /** Whether `<out>/latest` points to this run. Defaults to true. */
   readonly isLatest?: boolean;
   /** Ends the run early: it is cleaned up, and its verdict is `unknown`. */
   readonly signal: AbortSignal;
   readonly onEvent: (event: RunEvent) => void;
   /** The signatures of findings that do not fail the run. */
-  readonly known?: KnownSignatures | undefined;
+  readonly knownSignatures?: KnownSignatures | undefined;
   /** Faults recorded in another run, replayed instead of the plan's faults. */
   readonly schedule?: readonly RecordedFault[];
   /** Records the code that programs execute, on host `lockstep`. The run stays the same; `readCoverage` has the result. */
@@ -38,7 +38,7 @@ export interface RunOptions extends ReplaySettings {
    * Extra events and run control for a live observer such as the dashboard. Ignored by simulations, which finish too
    * quickly.
    */
-  readonly live?: LiveControl;
+  readonly liveControl?: LiveControl;
   /** Which output of Maelstrom nodes to report as `log` events. */
   readonly log?: readonly LogSource[];
   /** Runs Maelstrom nodes in lockstep without the tracer, to repeat a run that was recorded without the tracer. */
@@ -50,7 +50,7 @@ export interface RunOptions extends ReplaySettings {
   /** Examine a run under the tracer. By default, it only takes dumps. */
   readonly tools?: ToolOptions | undefined;
   /** Whether the stacks are read from the run's core files, which takes a process for each. Defaults to true. */
-  readonly unwinds?: boolean;
+  readonly unwindsStacks?: boolean;
   /** Returns the commands that reproduce the run in `folder`. */
   readonly reproduce: (folder: string) => readonly string[];
 }

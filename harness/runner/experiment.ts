@@ -68,7 +68,7 @@ export interface ExperimentOptions {
   /** Faults recorded in another run, replayed instead of the plan's faults. */
   readonly schedule?: readonly RecordedFault[] | undefined;
   /** For a live observer such as the dashboard: more events, and control of the run. */
-  readonly live?: LiveControl | undefined;
+  readonly liveControl?: LiveControl | undefined;
   /** Called if a client or the workload throws, and must abort `signal`. Without this callback the error propagates. */
   readonly onFailure?: ((error: unknown) => void) | undefined;
 }
@@ -92,14 +92,14 @@ export async function runExperiment(
   options: ExperimentOptions,
 ): Promise<readonly RecordedFault[]> {
   const { host, timeline, history } = stage;
-  const { live, onEvent = doNothing } = options;
+  const { liveControl, onEvent = doNothing } = options;
   const limit = host.steps?.() === undefined ? undefined : plan.maxSteps;
   const overrun = new AbortController();
   const signal = limit === undefined ? options.signal : AbortSignal.any([options.signal, overrun.signal]);
   const ms = (): number => timeline.now();
   const seconds = options.onEvent && new PerSecondStats();
   const replies = new Occurrences();
-  const { load, writes, succeeded } = makeLoad(
+  const { load, writes, succeededFunctions } = makeLoad(
     plan,
     stage,
     seconds,
@@ -111,26 +111,28 @@ export async function runExperiment(
   if (needed !== undefined) history.record({ process: 'host', type: 'info', f: 'needed', value: needed });
   const start = ms();
   const isRecorded = recordsStatuses(plan);
-  const every = needsFrequentPolls(plan) || live ? POLL_INTERVAL_MS : TRACE_EVERY_MS;
-  const over = new AbortController();
-  const onPolled = live && ((look: PolledNode) => onEvent({ kind: 'look', look, ms: ms() }));
+  const interval = needsFrequentPolls(plan) || liveControl ? POLL_INTERVAL_MS : TRACE_EVERY_MS;
+  const endController = new AbortController();
+  const onPolled =
+    liveControl && ((polledNode: PolledNode) => onEvent({ kind: 'look', look: polledNode, ms: ms() }));
   const asking =
-    isRecorded || live
+    isRecorded || liveControl
       ? pollStatuses(
           stage,
-          { record: isRecorded, intervalMs: every, onPolled },
-          AbortSignal.any([signal, over.signal]),
+          { record: isRecorded, intervalMs: interval, onPolled },
+          AbortSignal.any([signal, endController.signal]),
         )
       : Promise.resolve();
   asking.catch(() => undefined); // awaited below; avoids an unhandled rejection until then
   // Aborted at the step limit, or when the user ends the run from the dashboard.
-  const early = new AbortController();
-  const sooner = live || limit !== undefined ? AbortSignal.any([signal, early.signal]) : signal;
+  const earlyEndController = new AbortController();
+  const stopSignal =
+    liveControl || limit !== undefined ? AbortSignal.any([signal, earlyEndController.signal]) : signal;
   const endEarly = (): void => {
-    if (early.signal.aborted || !load.isRunning) return;
+    if (earlyEndController.signal.aborted || !load.isRunning) return;
     history.record({ process: 'runner', type: 'info', f: 'ended-early' });
     onEvent({ kind: 'ending', ms: ms() });
-    early.abort();
+    earlyEndController.abort();
   };
   const stopWatching =
     limit === undefined
@@ -143,24 +145,27 @@ export async function runExperiment(
           onLimit: endEarly,
           onOverrun: () => overrun.abort(),
         });
-  let hand: ManualFaults | undefined;
+  let manualFaults: ManualFaults | undefined;
   try {
     seconds?.start(timeline, (second) => onEvent({ kind: 'second', second, ms: ms() }));
     load.start();
     const breaking = injectFaults(
       plan,
       stage,
-      { ...options, onEvent, signal: sooner },
+      { ...options, onEvent, signal: stopSignal },
       { replies, clients: load.holds },
-      (given) => (hand = given),
+      (controls) => (manualFaults = controls),
     );
-    live?.onHandle({ ...createRunHandle(stage, load, () => hand, early.signal, onEvent), end: endEarly });
-    const [happened] = await Promise.all([breaking, timeline.sleepUntil(start + plan.time, sooner)]);
+    liveControl?.onHandle({
+      ...createRunHandle(stage, load, () => manualFaults, earlyEndController.signal, onEvent),
+      end: endEarly,
+    });
+    const [happened] = await Promise.all([breaking, timeline.sleepUntil(start + plan.time, stopSignal)]);
     // Final reads are skipped if all nodes have ended, except in a simulation, where waiting is free and shows that the
     // system is stuck.
     if (!signal.aborted && (timeline.isVirtual || !haveAllNodesEnded(host))) {
       await untilAborted(load.drain(), signal, timeline);
-      host.calm?.();
+      host.stopBackgroundFaults?.();
       if (host.hasExitedInRestart !== undefined)
         await untilAborted(restartAgain(host, happened, history), signal, timeline);
       const traffic = host.traffic?.();
@@ -168,27 +173,27 @@ export async function runExperiment(
         history.record({ process: 'host', type: 'info', f: 'traffic', value: traffic });
       history.record({ process: 'runner', type: 'info', f: 'final-reads' });
       onEvent({ kind: 'final-reads', ms: ms() });
-      const phase = { load, writes, succeeded, host, timeline, faults: happened, signal };
+      const phase = { load, writes, succeededFunctions, host, timeline, faults: happened, signal };
       let hasStatuses = false;
-      const { write, stuck } = await finalOperations(plan, phase, async (isStuck) => {
+      const { write, stuckEntry } = await finalOperations(plan, phase, async (isStuck) => {
         // Record the interruption: a final read that was still being retried does not prove data loss.
         if (signal.aborted) history.record({ process: 'runner', type: 'info', f: 'interrupted' });
-        over.abort('over');
+        endController.abort('over');
         await asking;
         hasStatuses = isStuck;
         // If nothing succeeded, the statuses help to say why.
-        const isUnserved = succeeded.size === 0 && isProgram(stage.system);
+        const isUnserved = succeededFunctions.size === 0 && isProgram(stage.system);
         if (!signal.aborted && (isRecorded || isStuck || isUnserved)) await recordStatuses(stage);
       });
       if (write !== undefined) history.record(write);
-      if (stuck !== undefined) host.dumpNodes?.();
-      if (stuck !== undefined && !hasStatuses) await recordStatuses(stage);
-      if (stuck !== undefined) history.record(stuck);
+      if (stuckEntry !== undefined) host.dumpNodes?.();
+      if (stuckEntry !== undefined && !hasStatuses) await recordStatuses(stage);
+      if (stuckEntry !== undefined) history.record(stuckEntry);
     }
     return happened;
   } finally {
     stopWatching();
-    over.abort('over');
+    endController.abort('over');
     seconds?.stop();
     load.close();
     await asking.catch(() => undefined);
@@ -210,11 +215,11 @@ function injectFaults(
   {
     signal,
     onEvent,
-    live,
+    liveControl,
     schedule = plan.schedule && assignLanes(plan.schedule),
   }: ExperimentOptions & EventReporter,
   { replies, clients }: Pick<NemesisContext, 'replies' | 'clients'>,
-  onManualFaults: (hand: ManualFaults) => void,
+  onManualFaults: (manualFaults: ManualFaults) => void,
 ): Promise<readonly RecordedFault[]> {
   const start = timeline.now();
   const setting = {
@@ -231,12 +236,12 @@ function injectFaults(
     record: (entry: Entry) => {
       const op = history.record(entry);
       onEvent({ kind: 'fault', op });
-      if (live === undefined || op.type === 'invoke') return;
+      if (liveControl === undefined || op.type === 'invoke') return;
       const states = host.nodes.map((node) => ({ node, state: host.state(node) }));
       onEvent({ kind: 'states', states, ms: timeline.now() });
     },
     signal,
-    ...(live && {
+    ...(liveControl && {
       onManualFaults,
       onLinks: (links: readonly BrokenLink[]) => onEvent({ kind: 'links', links, ms: timeline.now() }),
     }),
@@ -250,27 +255,27 @@ function injectFaults(
 function createRunHandle(
   { timeline, history }: RunContext,
   load: Load,
-  hand: () => ManualFaults | undefined,
-  early: AbortSignal,
+  manualFaults: () => ManualFaults | undefined,
+  earlyEndSignal: AbortSignal,
   onEvent: EventReporter['onEvent'],
 ): Omit<RunHandle, 'end'> {
   const note = (f: string): void => void history.record({ process: 'runner', type: 'info', f });
-  const tell = (paused: boolean): void => onEvent({ kind: 'workload', paused, ms: timeline.now() });
+  const reportPaused = (paused: boolean): void => onEvent({ kind: 'workload', paused, ms: timeline.now() });
   return {
     pauseWorkload() {
       if (!load.pause()) return;
       note('workload.paused');
-      tell(true);
+      reportPaused(true);
     },
     resumeWorkload() {
       // Record before resuming, so that no operation appears to be invoked during the pause.
       if (!load.isPaused) return;
       note('workload.resumed');
       load.resume();
-      tell(false);
+      reportPaused(false);
     },
-    startFault: (entry) => !early.aborted && (hand()?.start(entry) ?? false),
-    healFault: () => hand()?.heal(),
+    startFault: (entry) => !earlyEndSignal.aborted && (manualFaults()?.start(entry) ?? false),
+    healFault: () => manualFaults()?.heal(),
   };
 }
 
@@ -300,20 +305,22 @@ function makeLoad(
   replies: Occurrences,
   onFirst: () => void,
   onFailure: ExperimentOptions['onFailure'],
-): { readonly load: Load; readonly writes: WriteSource; readonly succeeded: ReadonlySet<string> } {
+): { readonly load: Load; readonly writes: WriteSource; readonly succeededFunctions: ReadonlySet<string> } {
   const { clients, rate, opTimeout, keys, operations, burst } = plan.workload;
   const workload = adaptWorkload(system, asked, keys);
   const clientSeed = seedOf(plan, 'workload', CLIENTS);
   const branching = branchingOf(plan.branches, () => timeline.now());
-  const drawn = workload.generator(
+  const baseGenerator = workload.generator(
     plan.workload,
     createRandom(seedOf(plan, 'workload', 'workload'), branching),
   );
-  const generator = retriesFinalReadsForAppends(plan) ? withAppendVisibilityWait(drawn) : drawn;
+  const generator = retriesFinalReadsForAppends(plan)
+    ? withAppendVisibilityWait(baseGenerator)
+    : baseGenerator;
   for (const { f, key, value } of operations ?? []) {
     generator.listed?.({ f, ...(key !== undefined && { key }), ...(value !== undefined && { value }) });
   }
-  const [succeeded, written] = [new Set<string>(), new Set<string>()];
+  const [succeededFunctions, written] = [new Set<string>(), new Set<string>()];
   const load = new Load({
     system,
     config: { bugs: plan.system.bugs, options: plan.system.options, workload: workload.name },
@@ -331,8 +338,8 @@ function makeLoad(
     onTrace: statements?.record.bind(statements),
     onCompletion: (completion, latency, request, { f }) => {
       if (completion.type === 'ok') {
-        if (succeeded.size === 0) onFirst();
-        succeeded.add(f);
+        if (succeededFunctions.size === 0) onFirst();
+        succeededFunctions.add(f);
       }
       seconds?.add(completion, latency);
       const node = completion.node ?? (host.nodes.length === 1 ? host.nodes[0] : undefined);
@@ -346,7 +353,7 @@ function makeLoad(
     functions: written,
     isRead: (one: Invocation) => isRead(workload.toClient(one)),
   };
-  return { load, writes, succeeded };
+  return { load, writes, succeededFunctions };
 }
 
 /** Adapts the workload to use transactions if the system's client lacks an operation that the workload needs. */

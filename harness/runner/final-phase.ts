@@ -19,7 +19,7 @@ export interface FinalPhase {
   readonly load: Load;
   readonly writes: WriteSource;
   /** The functions that have succeeded in this run. */
-  readonly succeeded: ReadonlySet<string>;
+  readonly succeededFunctions: ReadonlySet<string>;
   readonly host: Host;
   readonly timeline: Timeline;
   readonly faults: readonly RecordedFault[];
@@ -30,7 +30,7 @@ export interface FinalResult {
   /** The history entry of the final write, if it is recorded. */
   readonly write: Entry | undefined;
   /** The history entry that declares the system stuck. */
-  readonly stuck: Entry | undefined;
+  readonly stuckEntry: Entry | undefined;
 }
 
 /**
@@ -42,33 +42,33 @@ export async function finalOperations(
   phase: FinalPhase,
   afterReads: (isStuck: boolean) => Promise<void>,
 ): Promise<FinalResult> {
-  const { load, writes, succeeded, timeline, signal } = phase;
+  const { load, writes, succeededFunctions, timeline, signal } = phase;
   const isVirtual = timeline.isVirtual || hosts[plan.host].isVirtual;
-  const isDecided = (): boolean => isVirtual && succeeded.size > 0 && mustRecover(phase);
+  const isDecided = (): boolean => isVirtual && succeededFunctions.size > 0 && mustRecover(phase);
   const limit = isDecided() ? retryLimit(plan) : (plan.settle ?? SETTLE_MS);
   const unanswered = await finalReads(plan, phase, limit);
   // A simulated system is expected to recover from every fault of its plan.
   const areReadsStuck =
     unanswered.length > 0 &&
-    (timeline.isVirtual || (isDecided() && unanswered.some(({ f }) => succeeded.has(f))));
+    (timeline.isVirtual || (isDecided() && unanswered.some(({ f }) => succeededFunctions.has(f))));
   await afterReads(areReadsStuck);
-  const attemptWrite = (within: number): Promise<FinalWrite | undefined> =>
-    untilAborted(finalWrite({ ...writes, load, timeline, limit: within, signal }), signal, timeline);
+  const attemptWrite = (timeLimit: number): Promise<FinalWrite | undefined> =>
+    untilAborted(finalWrite({ ...writes, load, timeline, limit: timeLimit, signal }), signal, timeline);
   if (signal.aborted || unanswered.length > 0) {
     // One successful write shows that the system answers, and so that its data is unreadable.
     const probe = signal.aborted || timeline.isVirtual ? undefined : await attemptWrite(0);
     return {
       write: probe?.completion.type === 'ok' ? finalWriteEntry(probe) : undefined,
-      stuck: areReadsStuck ? unansweredReadsEntry(unanswered, limit) : undefined,
+      stuckEntry: areReadsStuck ? unansweredReadsEntry(unanswered, limit) : undefined,
     };
   }
   const write = await attemptWrite(limit);
-  if (write === undefined) return { write: undefined, stuck: undefined };
+  if (write === undefined) return { write: undefined, stuckEntry: undefined };
   const hasFailed = write.completion.type !== 'ok';
   return {
     // A simulation must reproduce the histories of earlier releases, which have no final write.
     write: hasFailed || !timeline.isVirtual ? finalWriteEntry(write) : undefined,
-    stuck: hasFailed && isDecided() ? unansweredReadsEntry([], limit) : undefined,
+    stuckEntry: hasFailed && isDecided() ? unansweredReadsEntry([], limit) : undefined,
   };
 }
 
@@ -113,9 +113,9 @@ function finalWriteEntry({
   return { process: 'runner', type: 'info', f: 'final-write', value, node, error };
 }
 
-function unansweredReadsEntry(unanswered: readonly Invocation[], within: number): Entry {
-  const reads = unanswered.map(({ f, key }) => (key === undefined ? f : `${f} ${key}`));
-  return { process: 'runner', type: 'info', f: 'stuck', value: { reads, within } };
+function unansweredReadsEntry(unansweredInvocations: readonly Invocation[], timeLimit: number): Entry {
+  const reads = unansweredInvocations.map(({ f, key }) => (key === undefined ? f : `${f} ${key}`));
+  return { process: 'runner', type: 'info', f: 'stuck', value: { reads, within: timeLimit } };
 }
 
 /** Returns how long the experiment can take if every final operation uses all its time, ms. */
@@ -127,10 +127,10 @@ export function longestDuration(plan: Plan): number {
 
 /** Returns the delay and the number of extra rounds of final reads that the plan's checks require. */
 function extraReadRounds({ checks }: Plan): { readonly after: number; readonly times: number } {
-  const asked = checks.flatMap((check) => checkersByName[check].finalReadRepeats ?? []);
+  const requestedRepeats = checks.flatMap((check) => checkersByName[check].finalReadRepeats ?? []);
   return {
-    after: Math.max(0, ...asked.map(({ after }) => after)),
-    times: Math.max(0, ...asked.map(({ times }) => times)),
+    after: Math.max(0, ...requestedRepeats.map(({ after }) => after)),
+    times: Math.max(0, ...requestedRepeats.map(({ times }) => times)),
   };
 }
 
@@ -142,12 +142,12 @@ export function untilAborted<T>(
 ): Promise<T | undefined> {
   return new Promise((resolve, reject) => {
     const abort = (): void => {
-      timeline.settled();
+      timeline.markSettled();
       resolve(undefined);
     };
     if (signal.aborted) return abort();
     signal.addEventListener('abort', abort, { once: true });
-    const over = (): void => signal.removeEventListener('abort', abort);
-    work.finally(over).then(resolve, reject);
+    const removeListener = (): void => signal.removeEventListener('abort', abort);
+    work.finally(removeListener).then(resolve, reject);
   });
 }

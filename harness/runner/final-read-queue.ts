@@ -44,7 +44,7 @@ export class FinalReadQueue {
     return this.#timeline.now() >= this.#retryDeadline;
   }
 
-  next(): Invocation | undefined {
+  takeDueRead(): Invocation | undefined {
     return this.#dueReads.shift();
   }
 
@@ -64,7 +64,7 @@ export class FinalReadQueue {
     if (this.#timeline.now() + wait >= this.#deadline) return;
     this.#incompleteCounts.set(read, count + 1);
     this.#delayedCount++;
-    this.#timeline.after(wait, () => {
+    this.#timeline.setTimer(wait, () => {
       this.#delayedCount--;
       this.#dueReads.push(read);
       this.#onDue();

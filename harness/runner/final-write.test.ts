@@ -11,7 +11,7 @@ function attemptFinalWrite(
   functions: readonly string[],
   answer: (f: string, client: number, now: number) => Completion,
 ) {
-  let [now, drawn] = [0, 0];
+  let [now, drawCount] = [0, 0];
   const timeline = { now: () => now, sleepUntil: async (time: number) => void (now = time) };
   return finalWrite({
     load: {
@@ -19,7 +19,7 @@ function attemptFinalWrite(
       invokeUnrecorded: async (writes) =>
         writes.map(({ invocation, client }) => answer(invocation.f, client, now)),
     },
-    generator: { next: () => ({ f: functions[drawn++ % functions.length]! }) },
+    generator: { next: () => ({ f: functions[drawCount++ % functions.length]! }) },
     functions: new Set(functions.filter((f) => f !== 'delete')),
     isRead: ({ f }) => f === 'get',
     timeline: timeline as unknown as Timeline,

@@ -24,7 +24,7 @@ const PREPARED_FILE_TIME_S = EPOCH - 60;
 interface Preparation {
   readonly key: string;
   readonly folder: RunFolder;
-  readonly ending: Promise<ExecutionResult>;
+  readonly result: Promise<ExecutionResult>;
   /** The number of runs that use the folder now. */
   referenceCount: number;
 }
@@ -43,26 +43,26 @@ export async function whyNotCopied({ system: settings }: Plan): Promise<string |
     : `${system.name} cannot start again after all of its nodes have shut down`;
 }
 
-export function withClusterCopy(running: RunExecutor): RunExecutor {
+export function withClusterCopy(runExecutor: RunExecutor): RunExecutor {
   return async (plan, folder, options) => {
     const problem = await whyNotCopied(plan);
     if (problem !== undefined) throw new SetupError(`\`fromCopy\` is not possible: ${problem}`);
-    const preparation = preparationFor(running, await preparationPlan(plan), options);
+    const preparation = preparationFor(runExecutor, await preparationPlan(plan), options);
     let isUsable = false;
     try {
-      const ending = await preparation.ending;
+      const ending = await preparation.result;
       isUsable = !ending.interrupted && ending.abandoned === undefined;
       // The run that began the preparation may have been aborted while this one goes on.
       if (ending.interrupted && !options.signal.aborted) {
         forgetPreparation(preparation);
-        return await withClusterCopy(running)(plan, folder, options);
+        return await withClusterCopy(runExecutor)(plan, folder, options);
       }
       if (!isUsable) {
         folder.write(folder.history, '');
         return ending;
       }
       const copy = { kind: 'restore', nodes: preparation.folder.nodes } as const;
-      return await running(plan, folder, { ...options, copy });
+      return await runExecutor(plan, folder, { ...options, copy });
     } finally {
       if (!isUsable) forgetPreparation(preparation);
       if (--preparation.referenceCount === 0 && keptPreparations.get(preparation.key) !== preparation)
@@ -94,13 +94,18 @@ async function preparationPlan(plan: Plan): Promise<Plan> {
   };
 }
 
-function preparationFor(running: RunExecutor, plan: Plan, options: RunOptions): Preparation {
-  const key = JSON.stringify([resolve(options.out), plan.host, plan.system, options.usesOwnVariables]);
+function preparationFor(runExecutor: RunExecutor, plan: Plan, options: RunOptions): Preparation {
+  const key = JSON.stringify([
+    resolve(options.resultsFolder),
+    plan.host,
+    plan.system,
+    options.usesOwnVariables,
+  ]);
   const earlier = keptPreparations.get(key);
   const preparation =
     earlier !== undefined && existsSync(earlier.folder.path)
       ? earlier
-      : startPreparation(running, plan, key, options);
+      : startPreparation(runExecutor, plan, key, options);
   keptPreparations.delete(key);
   keptPreparations.set(key, preparation);
   for (const oldest of [...keptPreparations.values()].slice(0, -MAX_KEPT_PREPARATIONS)) {
@@ -112,16 +117,16 @@ function preparationFor(running: RunExecutor, plan: Plan, options: RunOptions): 
 }
 
 function startPreparation(
-  running: RunExecutor,
+  runExecutor: RunExecutor,
   plan: Plan,
   key: string,
-  { out, signal, onEvent, recording, usesOwnVariables }: RunOptions,
+  { resultsFolder, signal, onEvent, recording, usesOwnVariables }: RunOptions,
 ): Preparation {
-  const folder = new RunFolder(mkdtempSync(join(out, '.prepared-')));
+  const folder = new RunFolder(mkdtempSync(join(resultsFolder, '.prepared-')));
   // A program that runs as another user needs permission to reach its data folder.
   chmodSync(folder.path, 0o711);
-  const ending = running(plan, folder, {
-    out,
+  const ending = runExecutor(plan, folder, {
+    resultsFolder,
     signal,
     recording,
     usesOwnVariables,
@@ -132,7 +137,7 @@ function startPreparation(
     if (hosts[plan.host].isVirtual && existsSync(folder.nodes)) setTimes(folder.nodes);
     return result;
   });
-  return { key, folder, ending, referenceCount: 0 };
+  return { key, folder, result: ending, referenceCount: 0 };
 }
 
 /** Replaces the real times of the files, which would differ between two preparations. */

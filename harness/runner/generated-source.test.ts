@@ -9,7 +9,7 @@ function dueTimes(count: number, seed?: number): number[] {
   const source = new GeneratedSource(generator, 100, seed === undefined ? undefined : createRandom(seed));
   const times: number[] = [];
   for (let now = 0; times.length < count;) {
-    const next = source.next(now, [{ client: 0, process: 0 }]);
+    const next = source.nextOperation(now, [{ client: 0, process: 0 }]);
     if ('wait' in next) now += next.wait;
     else times.push(now);
   }
@@ -34,6 +34,8 @@ test('operations with jittered start times keep the rate, include bursts, and ha
 test('with jittered start times, the load generator gives an operation to the client that has been idle longest', () => {
   const generator = workloads['kv']!.generator({ keys: 3, ops: { get: 1 } }, createRandom(1));
   const idle = [0, 1, 2].map((client) => ({ client, process: client }));
-  expect(new GeneratedSource(generator, Infinity, createRandom(1)).next(0, idle)).toMatchObject({ by: 0 });
-  expect(new GeneratedSource(generator, Infinity).next(0, idle)).toMatchObject({ by: 2 });
+  expect(new GeneratedSource(generator, Infinity, createRandom(1)).nextOperation(0, idle)).toMatchObject({
+    by: 0,
+  });
+  expect(new GeneratedSource(generator, Infinity).nextOperation(0, idle)).toMatchObject({ by: 2 });
 });

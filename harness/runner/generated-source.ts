@@ -42,7 +42,7 @@ export class GeneratedSource implements OperationSource {
     this.#jitterRandom = scatter;
   }
 
-  next(time: number, idle: readonly IdleClient[]): NextOperation {
+  nextOperation(time: number, idleClients: readonly IdleClient[]): NextOperation {
     if (this.#rate !== Infinity) {
       const now = this.#bursts?.toSourceTime(time) ?? time;
       const due = this.#firstDueTime + (this.#nextDueTime() * 1000) / this.#rate;
@@ -52,8 +52,8 @@ export class GeneratedSource implements OperationSource {
     this.#startedCount++;
     this.#batchOffsets.pop();
     const takesTurns = this.#generator.takesTurns ?? this.#jitterRandom !== undefined;
-    const by = takesTurns ? 0 : idle.length - 1;
-    return { invocation: this.#generator.next(idle[by]!.process), by };
+    const clientPosition = takesTurns ? 0 : idleClients.length - 1;
+    return { invocation: this.#generator.next(idleClients[clientPosition]!.process), by: clientPosition };
   }
 
   /** Returns the due time of the next operation, in units of 1 / rate. */
@@ -71,11 +71,11 @@ export class GeneratedSource implements OperationSource {
     );
   }
 
-  completed(invocation: Invocation, completion: Completion): void {
+  onCompletion(invocation: Invocation, completion: Completion): void {
     this.#generator.completed?.(invocation, completion);
   }
 
-  final(): readonly Invocation[] {
+  finalInvocations(): readonly Invocation[] {
     return this.#generator.final();
   }
 

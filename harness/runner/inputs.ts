@@ -23,8 +23,9 @@ export function recordInputs(plan: Plan, programs: readonly ProgramVersion[], fo
   const inputsOf = (kind: Input['kind'], paths: readonly string[]): readonly Input[] =>
     [...new Set(paths)].flatMap((path) => {
       const sha256 = hashOfFile(path);
-      const shown = project === undefined ? path : withFolderReplaced(path, project.path, project.shownAs);
-      return sha256 === undefined ? [] : [{ path: shown, kind, sha256 }];
+      const displayPath =
+        project === undefined ? path : withFolderReplaced(path, project.path, project.shownAs);
+      return sha256 === undefined ? [] : [{ path: displayPath, kind, sha256 }];
     });
   const added = [
     ...inputsOf('executable', traced === undefined && isLocal ? programs.map(({ path }) => path) : []),

@@ -12,7 +12,7 @@ export class LineFile {
   readonly #limit: number;
   readonly #onError: (error: unknown) => void;
   readonly #bytes = Buffer.allocUnsafeSlow(2 * FLUSH_CHARS * MAX_BYTES_PER_CODE_UNIT);
-  #pending = '';
+  #pendingText = '';
   #size = 0;
 
   /** Creates the file at `path`. `onError` is called once if a write fails, and nothing more is written. */
@@ -25,8 +25,8 @@ export class LineFile {
   write(line: string): void {
     if (this.#size > this.#limit) return;
     this.#size += line.length + 1;
-    this.#pending += `${this.#size > this.#limit ? '(further lines were dropped)' : escapeControls(line)}\n`;
-    if (this.#pending.length > FLUSH_CHARS) this.#flush();
+    this.#pendingText += `${this.#size > this.#limit ? '(further lines were dropped)' : escapeControls(line)}\n`;
+    if (this.#pendingText.length > FLUSH_CHARS) this.#flush();
   }
 
   close(): void {
@@ -35,8 +35,8 @@ export class LineFile {
   }
 
   #flush(): void {
-    const text = this.#pending;
-    this.#pending = '';
+    const text = this.#pendingText;
+    this.#pendingText = '';
     const isShort = text.length * MAX_BYTES_PER_CODE_UNIT <= this.#bytes.length;
     const bytes = isShort ? this.#bytes.subarray(0, this.#bytes.write(text)) : Buffer.from(text);
     try {

@@ -15,38 +15,38 @@ export class ScriptedSource implements OperationSource {
   readonly #finalOperations: readonly Invocation[];
   readonly #completionListener: CompletionListener;
 
-  /** `settling` tracks acknowledged operations to decide whether a final read is complete. */
+  /** `completionListener` tracks acknowledged operations to decide whether a final read is complete. */
   constructor(
     operations: readonly PlanOperation[],
-    final: readonly Invocation[],
-    settling: CompletionListener = {},
+    finalOperations: readonly Invocation[],
+    completionListener: CompletionListener = {},
   ) {
     this.#remainingOperations = [...operations].sort((a, b) => a.at - b.at);
-    this.#finalOperations = final;
-    this.#completionListener = settling;
+    this.#finalOperations = finalOperations;
+    this.#completionListener = completionListener;
   }
 
-  next(now: number, idle: readonly IdleClient[]): NextOperation | undefined {
+  nextOperation(now: number, idleClients: readonly IdleClient[]): NextOperation | undefined {
     for (const [index, { at, client, f, key, value }] of this.#remainingOperations.entries()) {
       if (at > now) return { wait: at - now };
-      const by = idle.findIndex((one) => one.client === client);
-      if (by < 0) continue;
+      const clientPosition = idleClients.findIndex((one) => one.client === client);
+      if (clientPosition < 0) continue;
       this.#remainingOperations.splice(index, 1);
       return {
         invocation: { f, ...(key !== undefined && { key }), ...(value !== undefined && { value }) },
-        by,
+        by: clientPosition,
       };
     }
     return undefined;
   }
 
-  completed(invocation: Invocation, completion: Completion): void {
+  onCompletion(invocation: Invocation, completion: Completion): void {
     // Results do not affect the listed operations, but they determine when a final read is complete.
     if (this.#completionListener.isSettled !== undefined)
       this.#completionListener.completed?.(invocation, completion);
   }
 
-  final(): readonly Invocation[] {
+  finalInvocations(): readonly Invocation[] {
     return this.#finalOperations;
   }
 

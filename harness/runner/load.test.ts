@@ -105,7 +105,10 @@ test.each([
     const load = loadOf(completeAfter(10, { type: 'ok', value: null }), { clients: 2, rate: Infinity });
     load.start();
     await vi.advanceTimersByTimeAsync(1005);
-    const [first, overlapping] = [load.holds.hold([0], holdsResults), load.holds.hold([0], holdsResults)];
+    const [first, overlapping] = [
+      load.holds.holdClients([0], holdsResults),
+      load.holds.holdClients([0], holdsResults),
+    ];
     await vi.advanceTimersByTimeAsync(2000);
     expect(first.release()).toEqual({ invoked: 0, delayed: Number(holdsResults) });
     await vi.advanceTimersByTimeAsync(2000);
@@ -177,7 +180,7 @@ test('a client that ignores its timeout gets an unknown outcome, and its late an
   expectWellFormed(ops);
 });
 
-test('a synchronous system is driven at full speed without blocking the event loop', async () => {
+test('the load generator runs a synchronous system at full speed without blocking the event loop', async () => {
   const load = loadOf((_, done) => done({ type: 'ok', value: null }), { rate: Infinity });
   load.start();
   let turns = 0;
@@ -204,9 +207,9 @@ test('final reads are tried again until they are answered', async () => {
 });
 
 test('clients know which reads are final, but the history does not mark them', async () => {
-  const asked: Invocation[] = [];
+  const invocations: Invocation[] = [];
   const load = loadOf((invocation, done) => {
-    asked.push(invocation);
+    invocations.push(invocation);
     setTimeout(() => done({ type: 'ok', value: null }), 5);
   });
   load.start();
@@ -214,14 +217,16 @@ test('clients know which reads are final, but the history does not mark them', a
   const drained = load.drain();
   await vi.advanceTimersByTimeAsync(100);
   await drained;
-  const before = asked.length;
+  const before = invocations.length;
   const unanswered = load.finalReads(1000);
   await vi.advanceTimersByTimeAsync(1000);
   expect(await unanswered).toEqual([]);
   load.close();
   expect(before).toBeGreaterThan(0);
-  expect(asked.slice(0, before).filter(({ final }) => final)).toEqual([]);
-  expect(asked.slice(before)).toEqual(['k1', 'k2', 'k3'].map((key) => ({ f: 'get', key, final: true })));
+  expect(invocations.slice(0, before).filter(({ final }) => final)).toEqual([]);
+  expect(invocations.slice(before)).toEqual(
+    ['k1', 'k2', 'k3'].map((key) => ({ f: 'get', key, final: true })),
+  );
   expect(recordedOps().filter((op) => 'final' in op)).toEqual([]);
 });
 
@@ -361,9 +366,9 @@ test('draining a paused load generator ends it, and its final reads still run', 
   load.start();
   await vi.advanceTimersByTimeAsync(100);
   load.pause();
-  const over = load.drain().then(() => load.finalReads(1000));
+  const whenFinished = load.drain().then(() => load.finalReads(1000));
   await vi.advanceTimersByTimeAsync(1000);
-  expect(await over).toEqual([]);
+  expect(await whenFinished).toEqual([]);
   load.close();
   expect(
     invocationsOf(recordedOps())

@@ -8,7 +8,7 @@ import { type ClientOperation, invokeUnrecorded } from './unrecorded-operations.
 import { GRACE_MS, NO_ANSWER, type PendingOperation, type Worker, WorkerPool } from './worker-pool.ts';
 
 /** Maximum number of consecutive dispatches before yielding to the event loop. */
-const MAX_BURST = 256;
+const MAX_CONSECUTIVE_DISPATCHES = 256;
 
 type Phase = 'idle' | 'running' | 'draining' | 'final';
 
@@ -84,7 +84,7 @@ export class Load {
     this.#phase = 'final';
     const { source, finalReadNodes } = this.#options;
     const reads = source
-      .final()
+      .finalInvocations()
       .flatMap((read) => finalReadNodes?.map((node) => ({ ...read, node })) ?? [read]);
     this.#finalReads.begin(reads, timeout, limit);
     this.#pump();
@@ -150,13 +150,13 @@ export class Load {
   }
 
   #dispatchDue(): void {
-    let burst = MAX_BURST;
-    while (this.#pool.idle.length > 0) {
+    let burst = MAX_CONSECUTIVE_DISPATCHES;
+    while (this.#pool.idleWorkers.length > 0) {
       const next = this.#nextDue();
       if (next === undefined) break;
-      this.#dispatch(this.#pool.take(next.by), next.invocation, this.#phase === 'final');
+      this.#dispatch(this.#pool.takeIdleWorker(next.by), next.invocation, this.#phase === 'final');
       if (--burst === 0) {
-        this.#cancelPump = this.#options.timeline.soon(this.#onWorkDue);
+        this.#cancelPump = this.#options.timeline.setImmediate(this.#onWorkDue);
         break;
       }
     }
@@ -167,14 +167,14 @@ export class Load {
   /** Returns the operation that is due now. If there is none, a timer or the next completion resumes dispatching. */
   #nextDue(): Extract<NextOperation, { by: number }> | undefined {
     if (this.#phase === 'final') {
-      const invocation = this.#finalReads.next();
-      return invocation && { invocation, by: this.#pool.idle.length - 1 };
+      const invocation = this.#finalReads.takeDueRead();
+      return invocation && { invocation, by: this.#pool.idleWorkers.length - 1 };
     }
     if (this.#phase !== 'running' || this.#pausedAt !== undefined) return undefined;
     const { source, timeline } = this.#options;
-    const next = source.next(timeline.now() - this.#startTime, this.#pool.idle);
+    const next = source.nextOperation(timeline.now() - this.#startTime, this.#pool.idleWorkers);
     if (next === undefined || 'by' in next) return next;
-    this.#cancelPump = timeline.after(next.wait, this.#onWorkDue);
+    this.#cancelPump = timeline.setTimer(next.wait, this.#onWorkDue);
     return undefined;
   }
 
@@ -192,20 +192,20 @@ export class Load {
       startedAt: timeline.now(),
       isFinalRead,
     };
-    worker.current = pending;
+    worker.currentOperation = pending;
     const typed = this.#pool.withObjectType(translated);
     const request = isFinalRead
       ? { ...typed, ...(asked !== undefined && { node: asked }), final: true as const }
       : typed;
     connection.invoke(request, opTimeout, (answer) => {
       if (this.holds.isEmpty) this.#receive(worker, pending, answer);
-      else if (worker.current === pending)
+      else if (worker.currentOperation === pending)
         this.holds.deliverWhenReleased(worker.client, () => this.#receive(worker, pending, answer));
     });
   }
 
   #receive(worker: Worker, pending: PendingOperation, answer: Completion): void {
-    if (worker.current !== pending) return; // the operation already timed out, or the load was closed
+    if (worker.currentOperation !== pending) return; // the operation already timed out, or the load was closed
     try {
       this.#complete(worker, pending, answer);
     } catch (error) {
@@ -226,20 +226,20 @@ export class Load {
     const value = completion.value === undefined ? invocation.value : completion.value;
     const op = history.record({ process: worker.process, type, f, key, value, node, error });
     if (answer.trace !== undefined) this.#options.onTrace?.(index, op, answer.trace);
-    source.completed(invocation, completion);
+    source.onCompletion(invocation, completion);
     this.#finishOperation(worker, completion);
     onCompletion(completion, latency, request, invocation);
   }
 
   #finishOperation(worker: Worker, completion: Completion): void {
-    const { invocation, isFinalRead } = worker.current!;
-    worker.current = undefined;
+    const { invocation, isFinalRead } = worker.currentOperation!;
+    worker.currentOperation = undefined;
     if (completion.type === 'info') this.#pool.reconnect(worker);
     if (isFinalRead && completion.type !== 'ok') {
       this.#finalReads.retryFailed(invocation);
       if (this.#finalReads.isExpired) this.#phase = 'draining';
       const pause = this.#finalReads.pauseAfterFailure(this.#phase === 'final');
-      this.#options.timeline.after(pause, () => this.#pool.release(worker));
+      this.#options.timeline.setTimer(pause, () => this.#pool.release(worker));
       return;
     }
     if (isFinalRead && this.#options.source.isSettled?.(invocation, completion) === false)
@@ -248,7 +248,7 @@ export class Load {
   }
 
   #startWatchdog(): void {
-    this.#cancelWatchdog = this.#options.timeline.after(GRACE_MS / 4, () => {
+    this.#cancelWatchdog = this.#options.timeline.setTimer(GRACE_MS / 4, () => {
       this.#runGuarded(() => this.#timeOutOverdue());
       this.#startWatchdog();
     });
@@ -258,7 +258,7 @@ export class Load {
   #timeOutOverdue(): void {
     const now = this.#options.timeline.now();
     for (const worker of this.#pool.workers) {
-      const pending = worker.current;
+      const pending = worker.currentOperation;
       if (pending === undefined || this.holds.hasResult(worker.client)) continue;
       if ((worker.connection.waited?.() ?? now - pending.startedAt) < this.#options.opTimeout + GRACE_MS)
         continue;
@@ -280,7 +280,7 @@ export class Load {
   #hasDrained(): boolean {
     return (
       this.#phase !== 'running' &&
-      this.#pool.idle.length === this.#pool.workers.length &&
+      this.#pool.idleWorkers.length === this.#pool.workers.length &&
       !this.#finalReads.hasDelayedReads
     );
   }
@@ -290,7 +290,7 @@ export class Load {
       // Assign to a local first. V8 allocates a function that is assigned directly to a property in the old generation,
       // where the function would keep the whole run alive until the next full garbage collection.
       const onIdle = (): void => {
-        this.#options.timeline.settled();
+        this.#options.timeline.markSettled();
         resolve();
       };
       this.#onIdle = onIdle;

@@ -53,15 +53,15 @@ async function runPlanInLockstep(
       history.record(hostEventToEntry(event));
       onEvent?.({ kind: 'host', event, ms: ms() });
     },
-    onMisfit: (node, what) => {
-      history.record({ process: 'host', type: 'info', f: 'node.misfit', node, error: what });
-      onEvent?.({ kind: 'misfit', node, what, ms: ms() });
+    onProtocolError: (node, description) => {
+      history.record({ process: 'host', type: 'info', f: 'node.misfit', node, error: description });
+      onEvent?.({ kind: 'misfit', node, what: description, ms: ms() });
     },
   });
   try {
     const stage = { system, workload, host, timeline, history };
     return await runInVirtualTime(plan, stage, options, watching, (limit, work) =>
-      lockstep.drive(limit, work),
+      lockstep.runUntilSettled(limit, work),
     );
   } finally {
     await host.stop();
@@ -85,7 +85,7 @@ export async function recordInLockstep(
   try {
     const ending = await runPlanInLockstep(plan, {
       recorder: (now) => (history = new HistoryWriter(folder.history, now, fail)),
-      watched: true,
+      checksOnline: true,
       signal: AbortSignal.any([signal, stop.signal]),
       onEvent,
       schedule,
@@ -93,7 +93,7 @@ export async function recordInLockstep(
       directory: folder.nodes,
     });
     folder.write(folder.schedule, `${JSON.stringify(ending.schedule, null, 2)}\n`);
-    return { interrupted: signal.aborted, seen: ending.seen };
+    return { interrupted: signal.aborted, seen: ending.onlineViolation };
   } catch (error) {
     fail(error);
     throw failure;

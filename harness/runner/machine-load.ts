@@ -3,11 +3,11 @@ import { availableParallelism, cpus, loadavg } from 'node:os';
 import type { Entry } from '../../history/recorder.ts';
 
 /** Starts measuring. Returns a function that creates the history entry for the time since this call. */
-export function watchMachine(): () => Entry {
+export function measureMachineLoad(): () => Entry {
   const before = processorTime();
   return () => {
     const after = processorTime();
-    const all = after.all - before.all;
+    const all = after.total - before.total;
     const value = {
       idle: all > 0 ? Math.round(((after.idle - before.idle) / all) * 1000) / 1000 : 1,
       load: Math.round(loadavg()[0]! * 10) / 10,
@@ -17,12 +17,12 @@ export function watchMachine(): () => Entry {
   };
 }
 
-function processorTime(): { readonly idle: number; readonly all: number } {
+function processorTime(): { readonly idle: number; readonly total: number } {
   const times = cpus().map((processor) => processor.times);
-  const sum = (of: (time: (typeof times)[number]) => number): number =>
-    times.reduce((total, time) => total + of(time), 0);
+  const sum = (select: (time: (typeof times)[number]) => number): number =>
+    times.reduce((total, time) => total + select(time), 0);
   return {
     idle: sum(({ idle }) => idle),
-    all: sum(({ user, nice, sys, idle, irq }) => user + nice + sys + idle + irq),
+    total: sum(({ user, nice, sys, idle, irq }) => user + nice + sys + idle + irq),
   };
 }

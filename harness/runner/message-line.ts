@@ -14,8 +14,8 @@ export function messageLine(
   process?: number,
 ): string {
   const text = typeof message === 'string' ? message : JSON.stringify(message, withoutBytes);
-  const whose = process === undefined ? '' : `"process":${process},`;
-  return `{"sent":${formatNanoseconds(sent)},"at":${formatNanoseconds(at)},"fate":"${fate}",${whose}"message":${text}}`;
+  const processField = process === undefined ? '' : `"process":${process},`;
+  return `{"sent":${formatNanoseconds(sent)},"at":${formatNanoseconds(at)},"fate":"${fate}",${processField}"message":${text}}`;
 }
 
 /** Formats `ns` in two halves, which is much faster for large numbers. */

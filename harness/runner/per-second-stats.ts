@@ -15,7 +15,7 @@ export class PerSecondStats {
     const from = timeline.now();
     let count = 0;
     const next = (): void => {
-      this.#stop = timeline.after(from + ++count * 1000 - timeline.now(), () => {
+      this.#stop = timeline.setTimer(from + ++count * 1000 - timeline.now(), () => {
         onSecond(this.#takeSecond());
         next();
       });
@@ -34,8 +34,10 @@ export class PerSecondStats {
 
   #takeSecond(): SecondStats {
     const { ok, fail, info } = this.#counts;
-    const some = ok + fail + info > 0;
-    const [p50, p99] = this.#latencies.percentiles([50, 99]).map((us) => (some ? us / 1000 : undefined));
+    const hasCompletions = ok + fail + info > 0;
+    const [p50, p99] = this.#latencies
+      .percentiles([50, 99])
+      .map((us) => (hasCompletions ? us / 1000 : undefined));
     const second: SecondStats = { ok, fail, info, p50, p99 };
     this.#latencies = new Latencies();
     this.#counts = { ok: 0, fail: 0, info: 0 };

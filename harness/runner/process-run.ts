@@ -9,13 +9,13 @@ import { prepareSystem, SetupError } from '../hosts/prepare.ts';
 import { executionOf } from '../hosts/execution.ts';
 import { hosts } from '../hosts/registry.ts';
 import { systemOf } from '../programs/system-of.ts';
-import { attributeError, catchUncaught, userCodeOf } from '../programs/user-code.ts';
+import { attributeError, catchUncaughtErrors, userCodeOf } from '../programs/user-code.ts';
 import { nodeNames, workloadNamed, type Plan } from '../plan/index.ts';
 import { writeFileOperations } from '../store/file-operations.ts';
 import type { RunFolder } from '../store/run-folder.ts';
 import { runExperiment, hostEventToEntry } from './experiment.ts';
 import { LineFile } from './line-file.ts';
-import { watchMachine } from './machine-load.ts';
+import { measureMachineLoad } from './machine-load.ts';
 import { messageLine } from './message-line.ts';
 import { OnlineRecorder } from './online-recorder.ts';
 import { RealTime } from './real-time.ts';
@@ -36,7 +36,7 @@ export async function runInRealTime(
   folder: RunFolder,
   options: RunOptions,
 ): Promise<ExecutionResult> {
-  const { onEvent, schedule, live } = options;
+  const { onEvent, schedule, liveControl } = options;
   // `signal` ends the run early, on a user interrupt or a fatal error.
   const stop = new AbortController();
   const signal = AbortSignal.any([options.signal, stop.signal]);
@@ -53,7 +53,7 @@ export async function runInRealTime(
   const system = await systemOf(plan.system);
   const userCode = userCodeOf(plan);
   // For an external program, this is the sandbox process, so uncaught errors may come from the user's client code.
-  if (isProgram(system)) catchUncaught(userCode, fail);
+  if (isProgram(system)) catchUncaughtErrors(userCode, fail);
   await prepareSystem(system, plan.system);
   const workload = await workloadNamed(plan.workload);
   const { model } = workload;
@@ -61,7 +61,7 @@ export async function runInRealTime(
   const timeline = new RealTime();
   const ms = (): number => timeline.now();
 
-  let seen: SeenViolation | undefined;
+  let seenViolation: SeenViolation | undefined;
   const file = new HistoryWriter(
     folder.history,
     () => Math.round(timeline.now() * 1e6),
@@ -73,25 +73,29 @@ export async function runInRealTime(
   process.on('exit', keep);
   // A program's invariants are checked after the run, so that a frequent violation hides neither others nor its effects.
   const isOnline = (check: string): boolean => check !== 'invariants' || system.invariants !== undefined;
-  const asked = { checks: plan.checks.filter(isOnline), system: plan.system.name, isolation: plan.isolation };
+  const onlineOptions = {
+    checks: plan.checks.filter(isOnline),
+    system: plan.system.name,
+    isolation: plan.isolation,
+  };
   const onViolation = (violation: SeenViolation): void => {
-    seen = violation;
+    seenViolation = violation;
     onEvent({ kind: 'violation', violation, ms: ms(), stops: plan.onViolation === 'stop' });
     if (plan.onViolation !== 'stop') return;
-    if (live?.mayEnd === undefined) stop.abort();
-    else void live.mayEnd(violation).then((ends) => ends && stop.abort(), fail);
+    if (liveControl?.mayEnd === undefined) stop.abort();
+    else void liveControl.mayEnd(violation).then((ends) => ends && stop.abort(), fail);
   };
-  const checks = onlineChecks({ ...asked, model, invariants: system.invariants });
+  const checks = onlineChecks({ ...onlineOptions, model, invariants: system.invariants });
   // In virtual time, checking cannot delay the workload, so the online checks need no separate thread.
   const history = checks && isVirtual ? new OnlineRecorder(file, checks, onViolation) : file;
   const watch =
     checks && !isVirtual
       ? new OnlineThread(
           {
-            ...asked,
+            ...onlineOptions,
             file: folder.history,
             workload: plan.workload,
-            tells: live !== undefined,
+            tells: liveControl !== undefined,
             leaderRole: system.leaderRole,
           },
           {
@@ -141,15 +145,15 @@ export async function runInRealTime(
       },
       onForeignConnection: () => strangers++,
       now: ms,
-      during: plan.startup && startupFaults(plan, { timeline, history, onEvent }),
-      onMisfit: (node, what) => {
-        history.record({ process: 'host', type: 'info', f: 'node.misfit', node, error: what });
-        onEvent({ kind: 'misfit', node, what, ms: ms() });
+      runStartupPhase: plan.startup && startupFaults(plan, { timeline, history, onEvent }),
+      onProtocolError: (node, description) => {
+        history.record({ process: 'host', type: 'info', f: 'node.misfit', node, error: description });
+        onEvent({ kind: 'misfit', node, what: description, ms: ms() });
       },
     };
     host = await startHost(system, hostOptions, plan);
     onEvent({ kind: 'up', ms: ms() });
-    const machine = watchMachine();
+    const machine = measureMachineLoad();
     if (options.task !== undefined) {
       const { performTask } = await import('../sql/task.ts');
       result = await performTask(options.task, system, host.clientEnv(0, 0, 0) as ProgramEnv, signal);
@@ -157,7 +161,13 @@ export async function runInRealTime(
       const happened = await runExperiment(
         plan,
         { system, workload, host, timeline, history, statements },
-        { signal, onEvent, schedule, live, onFailure: (error) => fail(attributeError(userCode, error)) },
+        {
+          signal,
+          onEvent,
+          schedule,
+          liveControl,
+          onFailure: (error) => fail(attributeError(userCode, error)),
+        },
       );
       // In virtual time the machine's load has no effect, and recording the load would make every history different.
       if (!isVirtual) history.record(machine());
@@ -177,7 +187,7 @@ export async function runInRealTime(
     await watch?.close();
   }
   if (failure !== undefined) throw failure;
-  return { interrupted: options.signal.aborted, seen, result };
+  return { interrupted: options.signal.aborted, seen: seenViolation, result };
 }
 
 /** Writes the messages between nodes to the run folder, for hosts that provide them only at the end. */

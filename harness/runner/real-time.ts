@@ -9,12 +9,12 @@ export class RealTime implements Timeline {
     return performance.now() - this.#start;
   }
 
-  after(ms: number, fire: () => void): () => void {
+  setTimer(ms: number, fire: () => void): () => void {
     const timer = setTimeout(fire, Math.max(0, ms));
     return () => clearTimeout(timer);
   }
 
-  soon(fire: () => void): () => void {
+  setImmediate(fire: () => void): () => void {
     const turn = setImmediate(fire);
     return () => clearImmediate(turn);
   }
@@ -35,7 +35,7 @@ export class RealTime implements Timeline {
     });
   }
 
-  settled(): void {
+  markSettled(): void {
     // Nothing to do: unlike virtual time, real time advances without waiting for pending promises.
   }
 }

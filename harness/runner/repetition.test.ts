@@ -32,22 +32,22 @@ test(
   async () => {
     const seeds = caseCount(50);
     // The second process has other heap and JIT settings and starts at a later seed. None of that may affect a history.
-    const [one, two] = await Promise.all([
+    const [one, other] = await Promise.all([
       fingerprints(1, seeds),
       fingerprints(3, seeds - 2, '--max-semi-space-size=2', '--no-turbo-inlining'),
     ]);
     expect(one).toHaveLength(seeds);
-    expect(two).toEqual(one.slice(2));
+    expect(other).toEqual(one.slice(2));
     // Every seed gives a different history of substantial length.
     expect(new Set(one.map((line) => line.split(' ')[1])).size).toBe(seeds);
     for (const line of one) expect(Number(line.split(' ')[2]), line).toBeGreaterThan(200);
 
-    const out = mkdtempSync(join(tmpdir(), 'repetition-'));
-    onTestFinished(() => rmSync(out, { recursive: true }));
+    const resultsFolder = mkdtempSync(join(tmpdir(), 'repetition-'));
+    onTestFinished(() => rmSync(resultsFolder, { recursive: true }));
     const loaded = loadPlan(PLAN, { set: [], seed: '4' }, await loadCatalogue());
     if ('problems' in loaded) throw new Error(JSON.stringify(loaded.problems));
     const { folder } = await runPlan(loaded.plan, {
-      out,
+      resultsFolder,
       signal: new AbortController().signal,
       onEvent: () => undefined,
       reproduce: () => [],

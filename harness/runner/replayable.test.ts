@@ -81,10 +81,10 @@ test('any plan that loads can be saved, run and replayed', async () => {
       const first = resolvePlan(text, 'plan.yaml', {}, catalogue);
       fc.pre(!('problems' in first));
       const written = stringifyPlan(first.plan);
-      const again = resolvePlan(written, 'plan.yaml', {}, catalogue);
-      if ('problems' in again) throw new Error(`${JSON.stringify(again.problems)}\n${written}`);
-      expect(again.plan).toEqual(first.plan);
-      const [run, replayed] = [await simulate(first.plan), await simulate(again.plan)];
+      const reloaded = resolvePlan(written, 'plan.yaml', {}, catalogue);
+      if ('problems' in reloaded) throw new Error(`${JSON.stringify(reloaded.problems)}\n${written}`);
+      expect(reloaded.plan).toEqual(first.plan);
+      const [run, replayed] = [await simulate(first.plan), await simulate(reloaded.plan)];
       expect(replayed.history).toEqual(run.history);
     }),
     { numRuns: caseCount(15) }, // counts only valid plans; invalid ones are generated again

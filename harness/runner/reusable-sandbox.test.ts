@@ -36,10 +36,10 @@ async function runRedis(seed: number): Promise<{ hash: string; history: string }
     time: '1s',
     seed,
   });
-  const out = newFolder();
+  const resultsFolder = newFolder();
   const { signal } = new AbortController();
   const { folder } = await runPlan(plan, {
-    out,
+    resultsFolder,
     signal,
     onEvent: () => undefined,
     reproduce: () => [],
@@ -64,10 +64,10 @@ describe.runIf(available && hasRedis)('a campaign', { tags: ['deep'] }, () => {
     const closeTracers = keepTracers();
     onTestFinished(closeTracers);
     const first = await runRedis(1);
-    const kept = driverPids();
-    expect(kept).toHaveLength(1);
+    const keptPids = driverPids();
+    expect(keptPids).toHaveLength(1);
     const second = await runRedis(2);
-    expect(driverPids()).toEqual(kept);
+    expect(driverPids()).toEqual(keptPids);
     expect(second.hash).not.toBe(first.hash);
     await closeTracers();
     expect(driverPids()).toEqual([]);

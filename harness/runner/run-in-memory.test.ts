@@ -30,14 +30,14 @@ function planOf(...set: string[]): Plan {
 const textOf = (ops: readonly unknown[]): string => ops.map((op) => JSON.stringify(op)).join('\n');
 
 test('the same plan and seed give the same run, and another seed a different one', async () => {
-  const [first, again, other] = [
+  const [first, rerun, other] = [
     await simulate(planOf()),
     await simulate(planOf()),
     await simulate(planOf('seed=2')),
   ];
-  expect(textOf(again.history)).toBe(textOf(first.history));
-  expect(again.schedule).toEqual(first.schedule);
-  expect(again.marks).toEqual(first.marks);
+  expect(textOf(rerun.history)).toBe(textOf(first.history));
+  expect(rerun.schedule).toEqual(first.schedule);
+  expect(rerun.marks).toEqual(first.marks);
   expect(textOf(other.history)).not.toBe(textOf(first.history));
 });
 
@@ -64,24 +64,24 @@ test('a correct system is valid under all faults', async () => {
 
 test('changing only the network seed leaves the operations and the faults unchanged', async () => {
   const quiet = 'nemesis=[{ fault: crash, target: n2, every: 2s, for: 500ms }]';
-  const [one, two] = [await simulate(planOf(quiet)), await simulate(planOf(quiet, 'seeds.network=7'))];
-  const asked = ({ history }: typeof one): unknown[] =>
+  const [one, other] = [await simulate(planOf(quiet)), await simulate(planOf(quiet, 'seeds.network=7'))];
+  const requestsOf = ({ history }: typeof one): unknown[] =>
     history.flatMap(({ type, f, key, process }) =>
       type === 'invoke' && typeof process === 'number' ? [[f, key]] : [],
     );
-  const common = Math.min(asked(one).length, asked(two).length, 300);
-  expect(asked(two).slice(0, common)).toEqual(asked(one).slice(0, common));
-  expect(two.schedule).toEqual(one.schedule);
-  expect(textOf(two.history)).not.toBe(textOf(one.history));
+  const common = Math.min(requestsOf(one).length, requestsOf(other).length, 300);
+  expect(requestsOf(other).slice(0, common)).toEqual(requestsOf(one).slice(0, common));
+  expect(other.schedule).toEqual(one.schedule);
+  expect(textOf(other.history)).not.toBe(textOf(one.history));
 });
 
-test('a seeded bug is found, and the run ends there', async () => {
+test('a simulation finds a seeded bug, and ends at the violation', async () => {
   const found: boolean[] = [];
   for (let seed = 1; seed <= 20 && !found.includes(true); seed++) {
-    const { verdict, seen } = await simulate(
+    const { verdict, onlineViolation } = await simulate(
       planOf(`seed=${seed}`, 'system.bugs=[ack-before-commit]', 'time=20s'),
     );
-    found.push(verdict === 'invalid' && seen !== undefined);
+    found.push(verdict === 'invalid' && onlineViolation !== undefined);
   }
   expect(found).toContain(true);
 });

@@ -24,7 +24,7 @@ export interface SimulationResult extends Pick<RunVerdict, 'verdict' | 'ops' | '
   readonly virtual: number;
   readonly events: number;
   /** The violation that an online check found, if any. */
-  readonly seen: FoundViolation | undefined;
+  readonly onlineViolation: FoundViolation | undefined;
 }
 
 export interface SimulateOptions {
@@ -55,7 +55,7 @@ export async function simulate(plan: Plan, options: SimulateOptions = {}): Promi
   let history: MemoryHistory | undefined;
   const ending = await runSimulation(plan, {
     recorder: (now) => (history = new MemoryHistory(now)),
-    watched,
+    checksOnline: watched,
     signal,
     schedule,
     trace,
@@ -65,10 +65,10 @@ export async function simulate(plan: Plan, options: SimulateOptions = {}): Promi
   const judgement = new RunningCheck({
     ...planJudgeOptions(plan, await systemOf(plan.system), await workloadNamed(plan.workload)),
     timeout: checkTimeout,
-    measured,
+    includesMeasurements: measured,
   });
   for (const op of ops) judgement.push(op);
-  const judged = withOnlineConfirmation(ending.seen, await judgement.finish());
-  const checks = await withLinearizableAnomalies(judged.checks, (onOp) => ops.forEach(onOp));
-  return { ...judged, checks, history: ops, ...ending };
+  const judgeResult = withOnlineConfirmation(ending.onlineViolation, await judgement.finish());
+  const checks = await withLinearizableAnomalies(judgeResult.checks, (onOp) => ops.forEach(onOp));
+  return { ...judgeResult, checks, history: ops, ...ending };
 }

@@ -56,7 +56,7 @@ export async function runPlan(plan: Plan, options: RunOptions): Promise<RunOutco
   const invariants = plan.checks.includes('invariants')
     ? await (await import('../judge/program-invariants.ts')).programInvariants(plan)
     : undefined;
-  const { folder, started, programs, ending } = await recordPlan(plan, options);
+  const { folder, startedAt, programs, result: ending } = await recordPlan(plan, options);
   const { interrupted, seen, abandoned } = ending;
   recordInputs(plan, programs, folder);
   options.onEvent({ kind: 'judging', ops: 0 });
@@ -77,30 +77,32 @@ export async function runPlan(plan: Plan, options: RunOptions): Promise<RunOutco
     torn: _,
     format: __,
     changes: ___,
-    ...judged
+    ...judgeResult
   } = withUnknownResult(withOnlineConfirmation(seen, checked), 'lockstep', abandoned);
   const explanation = await explainFile(
     folder.history,
-    judged.checks as readonly CheckResult[],
+    judgeResult.checks as readonly CheckResult[],
     {},
     { leaderRole: system.leaderRole },
   );
-  const checks = await withLinearizableAnomalies(judged.checks, (onOp) =>
+  const checks = await withLinearizableAnomalies(judgeResult.checks, (onOp) =>
     readMeant(folder.history, onOp, {}),
   );
-  const result = { verdict: judged.verdict, checks, explanation };
+  const result = { verdict: judgeResult.verdict, checks, explanation };
   const verdict: RunVerdict = {
     format: 1,
     plan: plan.name,
     seed: plan.seed,
     host: plan.host,
-    started: started.toISOString(),
-    ...judged,
+    started: startedAt.toISOString(),
+    ...judgeResult,
     checks: await withStatements(checks, folder.history),
-    findings: storedFindings(result, options.known),
+    findings: storedFindings(result, options.knownSignatures),
     rate: plannedRateOf(plan),
     expect: plan.expect,
-    met: meetsExpectation(result, plan, options.known) || isUnknownAllowed(judged.verdict, interrupted, plan),
+    met:
+      meetsExpectation(result, plan, options.knownSignatures) ||
+      isUnknownAllowed(judgeResult.verdict, interrupted, plan),
     interrupted,
     seen: seen === undefined ? null : recordedViolation(seen),
     explanation: explanation === undefined ? null : { ...explanation, sentences: [...explanation.sentences] },
@@ -108,9 +110,9 @@ export async function runPlan(plan: Plan, options: RunOptions): Promise<RunOutco
     reproduce: [...followUpCommands(folder, options.reproduce(folder.path))],
   };
   // Delete the nodes' data after a valid run of a program: it is large, and useful only for explaining a failure.
-  if (runsPrograms(plan.host) && judged.verdict === 'valid') folder.dropData(nodeNames(plan));
+  if (runsPrograms(plan.host) && judgeResult.verdict === 'valid') folder.dropData(nodeNames(plan));
   dropIrrelevantDumps(folder.path, verdict);
-  if (options.unwinds !== false) await unwindRun(folder.path);
+  if (options.unwindsStacks !== false) await unwindRun(folder.path);
   folder.write(folder.verdict, `${JSON.stringify(verdict, null, 2)}\n`);
   options.onEvent({ kind: 'judged', verdict, folder: folder.path });
   return { folder: folder.path, verdict };
@@ -118,20 +120,20 @@ export async function runPlan(plan: Plan, options: RunOptions): Promise<RunOutco
 
 interface RecordedRun {
   readonly folder: RunFolder;
-  readonly started: Date;
+  readonly startedAt: Date;
   readonly programs: readonly ProgramVersion[];
-  readonly ending: ExecutionResult;
+  readonly result: ExecutionResult;
 }
 
 /** Runs a plan without checking its history. */
 export async function recordPlan(plan: Plan, options: RunOptions): Promise<RecordedRun> {
-  const started = new Date();
-  const folder = createRunFolder(options.out, plan.name, plan.seed, started, options.isLatest);
+  const startedAt = new Date();
+  const folder = createRunFolder(options.resultsFolder, plan.name, plan.seed, startedAt, options.isLatest);
   const { name } = plan.system;
   const module = isSystemPath(name)
     ? { fromFolder: systemPathFor(name, folder.path), fromProject: systemDisplayPath(name) }
     : undefined;
-  folder.write(folder.about, metadataText(packageVersion(), module));
+  folder.write(folder.metadata, metadataText(packageVersion(), module));
   folder.write(folder.plan, stringifyPlan(plan, folder.path));
   recordProject(plan, folder.path);
   const nodes = nodeNames(plan);
@@ -145,10 +147,10 @@ export async function recordPlan(plan: Plan, options: RunOptions): Promise<Recor
     options.onEvent(event);
   };
   try {
-    return { folder, started, programs, ending: await running(plan, folder, { ...options, onEvent }) };
+    return { folder, startedAt, programs, result: await running(plan, folder, { ...options, onEvent }) };
   } catch (error) {
     // A node may have crashed as it started.
-    const dumps = options.unwinds === false ? [] : await unwindRun(folder.path);
+    const dumps = options.unwindsStacks === false ? [] : await unwindRun(folder.path);
     for (const text of stackLines(dumps, folder.path)) options.onEvent({ kind: 'notice', text });
     throw error;
   }

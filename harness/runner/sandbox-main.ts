@@ -73,7 +73,7 @@ async function startHost(
     user,
     copy,
     planFolder: (described ?? extension)?.folder,
-    secure: withCredentials({ folder: '/', ...(described ?? extension) }),
+    withCredentials: withCredentials({ folder: '/', ...(described ?? extension) }),
     moments: plannedMoments([...plan.nemesis, ...(plan.schedule ?? [])]),
     disks: diskPlanOf([...plan.nemesis, ...(plan.schedule ?? []), ...schedule], plan.traceFiles),
   });
@@ -81,7 +81,7 @@ async function startHost(
 
 const programExecutor: RunExecutor = (plan, folder, options) => {
   const run = sandboxRunOf(plan, folder.path, options);
-  return runInRealTime((...given) => startHost(...given, run, options), plan, folder, options);
+  return runInRealTime((...args) => startHost(...args, run, options), plan, folder, options);
 };
 
 async function executeRequest({
@@ -96,9 +96,9 @@ async function executeRequest({
 }: RunRequest): Promise<void> {
   resetRunState();
   stopController = new AbortController();
-  const live: LiveControl = {
-    onHandle: (given) => {
-      runHandle = given;
+  const liveControl: LiveControl = {
+    onHandle: (handle) => {
+      runHandle = handle;
       void harnessPeer.emit('controllable');
     },
     ...(asks && { mayEnd: (violation) => harnessPeer.call('mayEnd', violation) }),
@@ -109,7 +109,7 @@ async function executeRequest({
         ? (await import('./stdio-run.ts')).tracedStdioExecutor
         : programExecutor;
     const ending = await running(plan, new RunFolder(folder), {
-      out: folder,
+      resultsFolder: folder,
       signal: stopController.signal,
       onEvent: (event) => void harnessPeer.emit('event', event),
       reproduce: () => [],
@@ -117,7 +117,7 @@ async function executeRequest({
       task,
       copy,
       ...(schedule && { schedule }),
-      ...(isLive && { live }),
+      ...(isLive && { liveControl }),
     });
     await harnessPeer.emit('over', ending);
   } catch (error) {

@@ -34,7 +34,7 @@ export async function startSandbox({ plan, run, env }: SandboxStartRequest): Pro
   return {
     channel: child,
     output: [child.stdout, child.stderr].filter((stream) => stream !== null),
-    ended: exit.then((how) => ({ how, abandoned: undefined })),
+    whenEnded: exit.then((exitDescription) => ({ how: exitDescription, abandoned: undefined })),
     kill: () => void child.stdio[PARENT_PIPE_FD]?.destroy(),
   };
 }

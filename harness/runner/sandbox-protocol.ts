@@ -42,7 +42,7 @@ export interface SandboxOwner {
     /** The run is ready to accept commands. */
     controllable(): void;
     /** The sandbox process exits after sending `over` or `failed`. */
-    over(ending: ExecutionResult): void;
+    over(executionResult: ExecutionResult): void;
     failed(error: SerializedError): void;
   };
 }

@@ -28,7 +28,7 @@ export function sandboxRunOf(
     ...startupEntries(plan.startup),
     ...[...(plan.schedule ?? []), ...schedule].map(({ effect }) => effect),
   ];
-  const named = [
+  const planPaths = [
     system.name,
     system.program,
     system.bin,
@@ -36,7 +36,7 @@ export function sandboxRunOf(
     workload.name,
     copy?.kind === 'restore' ? copy.nodes : undefined,
   ];
-  const own = [folder, process.cwd(), process.execPath, codeFolder()];
+  const harnessPaths = [folder, process.cwd(), process.execPath, codeFolder()];
   return {
     nodes: nodeNames(plan),
     identities: system.launches?.identities ?? {},
@@ -48,8 +48,8 @@ export function sandboxRunOf(
     coverage,
     faults,
     visiblePaths: [
-      ...own,
-      ...named.flatMap((path) => path ?? []),
+      ...harnessPaths,
+      ...planPaths.flatMap((path) => path ?? []),
       ...upgradeFolders(faults),
       ...mountedHostPaths(system.launches),
     ],

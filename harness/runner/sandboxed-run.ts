@@ -29,12 +29,12 @@ import { recordSurroundings } from './surroundings.ts';
 /** How many characters of the sandbox's output are kept to explain a crash. */
 const OUTPUT_TAIL_CHARS = 20_000;
 /** Time in ms for the sandbox to exit after an interrupt. Needed if a client module is stuck in an endless loop. */
-const END_TIMEOUT = 15_000;
+const END_TIMEOUT_MS = 15_000;
 
 export const sandboxExecutor: RunExecutor = async (plan, folder, options) => {
   const { signal, schedule, onEvent } = options;
   // Ignore the dashboard in a deterministic run: its commands arrive in real time, so the run could not be repeated.
-  const live = executionOf(plan).isDeterministic ? undefined : options.live;
+  const live = executionOf(plan).isDeterministic ? undefined : options.liveControl;
   const sandbox = await startSandboxFor(plan, folder.path, options);
   if (sandbox === undefined) {
     appendFileSync(folder.history, '');
@@ -43,14 +43,14 @@ export const sandboxExecutor: RunExecutor = async (plan, folder, options) => {
   const fields = sandbox.plan.system.described ?? sandbox.plan.system.extension ?? {};
   const redact = createRedactor(fields);
   const output = captureOutput(sandbox, folder.clientLog, () => createStreamRedactor(fields));
-  let ending: ExecutionResult | undefined;
+  let executionResult: ExecutionResult | undefined;
   let failure: SerializedError | undefined;
   const peer: Peer<SandboxApi> = connect<SandboxApi, SandboxOwner>(sandbox.channel, {
     calls: { mayEnd: (violation) => live?.mayEnd?.(violation) ?? true },
     events: {
       event: onEvent,
       controllable: () => live?.onHandle(forwardingRunHandle(peer)),
-      over: (result) => void (ending = result),
+      over: (result) => void (executionResult = result),
       failed: (error) =>
         void (failure = {
           ...error,
@@ -63,9 +63,9 @@ export const sandboxExecutor: RunExecutor = async (plan, folder, options) => {
   const end = (): void => {
     void peer.emit('interrupt');
     endTimer = setTimeout(() => {
-      ending ??= { interrupted: true, seen: undefined };
+      executionResult ??= { interrupted: true, seen: undefined };
       sandbox.kill();
-    }, END_TIMEOUT);
+    }, END_TIMEOUT_MS);
   };
   signal.addEventListener('abort', end, { once: true });
   void peer.emit('run', {
@@ -79,7 +79,7 @@ export const sandboxExecutor: RunExecutor = async (plan, folder, options) => {
     asks: live?.mayEnd !== undefined,
   });
   if (signal.aborted) end();
-  const { how, abandoned: reason, mistake } = await sandbox.ended;
+  const { how, abandoned: reason, mistake } = await sandbox.whenEnded;
   signal.removeEventListener('abort', end);
   clearTimeout(endTimer);
   peer.close(new Error('the sandbox has ended'));
@@ -94,8 +94,9 @@ export const sandboxExecutor: RunExecutor = async (plan, folder, options) => {
   }
   if (failure !== undefined)
     throw failure.name === 'SetupError' ? new SetupError(failure.message) : errorFrom(failure);
-  if (mistake !== undefined && ending?.seen === undefined && !signal.aborted) throw new SetupError(mistake);
-  if (ending !== undefined) return { ...ending, interrupted: signal.aborted };
+  if (mistake !== undefined && executionResult?.seen === undefined && !signal.aborted)
+    throw new SetupError(mistake);
+  if (executionResult !== undefined) return { ...executionResult, interrupted: signal.aborted };
   const availability = await hosts[plan.host].available?.({
     hasImages: sandbox.plan.system.launches !== undefined,
   });
@@ -106,17 +107,17 @@ export const sandboxExecutor: RunExecutor = async (plan, folder, options) => {
 
 /** Returns the sandbox with the plan to send to it, or undefined if the run was interrupted first. */
 async function startSandboxFor(
-  given: Plan,
+  givenPlan: Plan,
   folder: string,
   options: RunOptions,
 ): Promise<(SandboxProcess & { readonly plan: Plan }) | undefined> {
-  const setup = await setUpSandbox(given, options).catch((error: unknown) => {
+  const setup = await setUpSandbox(givenPlan, options).catch((error: unknown) => {
     if (!options.signal.aborted) throw error;
   });
   if (setup === undefined) return undefined;
   const { container } = setup;
-  const isShipped = given.system.described === undefined && !isSystemPath(given.system.name);
-  const isTraced = 'spawn' in sandboxStartOf(given);
+  const isShipped = givenPlan.system.described === undefined && !isSystemPath(givenPlan.system.name);
+  const isTraced = 'spawn' in sandboxStartOf(givenPlan);
   const { plan, env, alias } = recordSurroundings(
     { plan: setup.plan, env: withoutRedirectingVariables(sandboxEnvironment(), { isShipped }) },
     { folder, isTraced, recording: options.recording, usesOwnVariables: options.usesOwnVariables },

@@ -38,14 +38,14 @@ export const simulationExecutor: RunExecutor = async (plan, folder, options) => 
   const messages = new LatestLines(MAX_MESSAGES);
   let history: HistoryWriter | undefined;
   let now = (): number => 0;
-  let seen: SeenViolation | undefined;
+  let seenViolation: SeenViolation | undefined;
   try {
     const ending = await runSimulation(plan, {
       recorder: (time) => {
         now = time;
         return (history = new HistoryWriter(folder.history, time, fail));
       },
-      watched: true,
+      checksOnline: true,
       signal,
       onEvent,
       schedule,
@@ -55,7 +55,7 @@ export const simulationExecutor: RunExecutor = async (plan, folder, options) => 
       trace: trace && ((line) => trace.write(line)),
       onEnd: (host) => writeDisks(host, folder),
     });
-    ({ seen } = ending);
+    ({ onlineViolation: seenViolation } = ending);
     folder.write(folder.schedule, `${JSON.stringify(ending.schedule, null, 2)}\n`);
   } catch (error) {
     fail(error);
@@ -66,7 +66,7 @@ export const simulationExecutor: RunExecutor = async (plan, folder, options) => 
     for (const log of logs.values()) log.close();
   }
   if (failure !== undefined) throw failure;
-  return { interrupted: options.signal.aborted, seen };
+  return { interrupted: options.signal.aborted, seen: seenViolation };
 };
 
 /** Writes each simulated disk to the node's data folder, in the same layout as the process host. */

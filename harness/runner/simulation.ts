@@ -26,7 +26,7 @@ export interface SimulationOptions {
   /** Creates the recorder. `now` returns ns since the start. */
   readonly recorder: (now: () => number) => Recorder;
   /** Whether to check the history as it grows. The first violation ends the run if the plan says so. */
-  readonly watched: boolean;
+  readonly checksOnline: boolean;
   /** Ends the simulation early. */
   readonly signal: AbortSignal;
   /** If undefined, no events are emitted. */
@@ -50,7 +50,7 @@ export interface SimulationEnding {
   readonly virtual: number;
   readonly events: number;
   /** The violation that an online check found, if any. */
-  readonly seen: FoundViolation | undefined;
+  readonly onlineViolation: FoundViolation | undefined;
 }
 
 export async function runSimulation(plan: Plan, options: SimulationOptions): Promise<SimulationEnding> {
@@ -85,7 +85,7 @@ export async function runSimulation(plan: Plan, options: SimulationOptions): Pro
     { system, workload, host, timeline, history },
     options,
     watching,
-    (limit, work) => host.drive(limit, work),
+    (limit, work) => host.runUntilSettled(limit, work),
   );
   options.onEnd?.(host);
   await host.stop();
@@ -95,33 +95,33 @@ export async function runSimulation(plan: Plan, options: SimulationOptions): Pro
 /** State of online checking. `signal` also aborts at the first violation if the plan says to stop. */
 export interface OnlineCheckState {
   readonly signal: AbortSignal;
-  readonly seen: () => FoundViolation | undefined;
+  readonly onlineViolation: () => FoundViolation | undefined;
 }
 
 /** Creates the recorder for a run in virtual time, with online checks if they are enabled. */
 export function createCheckedRecorder(
   plan: Plan,
   { system, workload, timeline }: Omit<RunContext, 'host' | 'history'>,
-  options: Pick<SimulationOptions, 'recorder' | 'watched' | 'signal' | 'onEvent'>,
+  options: Pick<SimulationOptions, 'recorder' | 'checksOnline' | 'signal' | 'onEvent'>,
 ): OnlineCheckState & { readonly history: Recorder } {
   const stop = new AbortController();
   const signal = AbortSignal.any([options.signal, stop.signal]);
   const recorder = options.recorder(() => Math.round(timeline.now() * 1e6));
-  let seen: FoundViolation | undefined;
+  let foundViolation: FoundViolation | undefined;
   const { model } = workload;
   const { invariants } = system;
-  const checks = options.watched
+  const checks = options.checksOnline
     ? onlineChecks({ checks: plan.checks, model, invariants, isolation: plan.isolation })
     : undefined;
   const history = checks
     ? new OnlineRecorder(recorder, checks, (violation) => {
-        seen = violation;
+        foundViolation = violation;
         const stops = plan.onViolation === 'stop';
         options.onEvent?.({ kind: 'violation', violation, ms: timeline.now(), stops });
         if (stops) stop.abort();
       })
     : recorder;
-  return { signal, seen: () => seen, history };
+  return { signal, onlineViolation: () => foundViolation, history };
 }
 
 /** Runs the experiment on a started host while `driveSimulation` advances virtual time. */
@@ -129,19 +129,24 @@ export async function runInVirtualTime(
   plan: Plan,
   stage: RunContext,
   { onEvent, schedule }: Pick<SimulationOptions, 'onEvent' | 'schedule'>,
-  { signal, seen }: OnlineCheckState,
+  { signal, onlineViolation }: OnlineCheckState,
   drive: <T>(limit: number, work: Promise<T>) => Promise<T>,
-): Promise<Pick<SimulationEnding, 'schedule' | 'virtual' | 'seen'>> {
+): Promise<Pick<SimulationEnding, 'schedule' | 'virtual' | 'onlineViolation'>> {
   const { host, timeline, history } = stage;
-  const over = new AbortController();
-  watchRequiredMarks(plan.require.marks ?? [], host, history, AbortSignal.any([signal, over.signal]));
+  const endController = new AbortController();
+  watchRequiredMarks(
+    plan.require.marks ?? [],
+    host,
+    history,
+    AbortSignal.any([signal, endController.signal]),
+  );
   onEvent?.({ kind: 'up', ms: timeline.now() });
   const limit = longestDuration(plan) + MARGIN_MS;
   try {
     const happened = await drive(limit, runExperiment(plan, stage, { signal, onEvent, schedule }));
-    return { schedule: happened, virtual: timeline.now(), seen: seen() };
+    return { schedule: happened, virtual: timeline.now(), onlineViolation: onlineViolation() };
   } finally {
     // Node.js retains a derived signal while it has a listener, so waiting for an unreached mark would leak the run.
-    over.abort('over');
+    endController.abort('over');
   }
 }

@@ -17,12 +17,12 @@ export type NextOperation =
 export interface OperationSource {
   /**
    * Returns the next step, or undefined if nothing can start until another client is idle. `now` is in ms since the
-   * load started. `idle` is never empty.
+   * load started. `idleClients` is never empty.
    */
-  next(now: number, idle: readonly IdleClient[]): NextOperation | undefined;
-  completed(invocation: Invocation, completion: Completion): void;
+  nextOperation(now: number, idleClients: readonly IdleClient[]): NextOperation | undefined;
+  onCompletion(invocation: Invocation, completion: Completion): void;
   /** Returns the final reads, each to be invoked once after the last heal. */
-  final(): readonly Invocation[];
+  finalInvocations(): readonly Invocation[];
   /** Returns false if a successful final read lacks expected data and must be retried. */
   isSettled?(invocation: Invocation, completion: Completion): boolean;
 }

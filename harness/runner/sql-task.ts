@@ -28,7 +28,7 @@ export async function runSqlTask<Task extends SqlTask>(
     // Make the folder traversable, because the server may run as another user.
     await chmod(folder.path, 0o755);
     const { result } = await sandboxExecutor({ ...unscheduled, nemesis: [], checks: [] }, folder, {
-      out: folder.path,
+      resultsFolder: folder.path,
       signal,
       task,
       reproduce: () => [],

@@ -20,13 +20,13 @@ interface RecordingContext {
 export function startupFaults(
   plan: Plan,
   { timeline, history, onEvent }: RecordingContext,
-): HostOptions['during'] {
+): HostOptions['runStartupPhase'] {
   // The lanes are numbered after those of the workload's faults.
   let lanes = plan.nemesis.length + (plan.schedule?.length ?? 0);
   return async (phase, host, work) => {
     const entries = plan.startup?.[phase] ?? [];
     if (entries.length === 0) return work();
-    const [start, firstLane, over] = [timeline.now(), lanes, new AbortController()];
+    const [start, firstLane, endController] = [timeline.now(), lanes, new AbortController()];
     lanes += entries.length;
     const faults = runNemesis({
       entries,
@@ -44,8 +44,8 @@ export function startupFaults(
         // Checkers take `heal` for the end of all faults of the run.
         if (entry.f !== 'heal') onEvent({ kind: 'fault', op: history.record(entry) });
       },
-      signal: over.signal,
+      signal: endController.signal,
     });
-    await Promise.all([faults, work().finally(() => over.abort('over'))]);
+    await Promise.all([faults, work().finally(() => endController.abort('over'))]);
   };
 }

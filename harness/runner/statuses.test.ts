@@ -35,13 +35,15 @@ test(
   { tags: ['deep'] },
   async () => {
     for (const seed of [1, 2, 3]) {
-      const without = await simulate(planOf(`seed=${seed}`));
-      const asked = await simulate(planOf(`seed=${seed}`, BOTH_CHECKS_OVERRIDE));
-      expect(without.history.filter(isStatusPoll)).toEqual([]);
-      const rest = asked.history.filter((op) => !isStatusPoll(op)).map((op, index) => ({ ...op, index }));
-      expect(rest).toEqual(without.history);
-      expect(asked.schedule).toEqual(without.schedule);
-      expect(asked.marks).toEqual(without.marks);
+      const runWithoutChecks = await simulate(planOf(`seed=${seed}`));
+      const runWithChecks = await simulate(planOf(`seed=${seed}`, BOTH_CHECKS_OVERRIDE));
+      expect(runWithoutChecks.history.filter(isStatusPoll)).toEqual([]);
+      const rest = runWithChecks.history
+        .filter((op) => !isStatusPoll(op))
+        .map((op, index) => ({ ...op, index }));
+      expect(rest).toEqual(runWithoutChecks.history);
+      expect(runWithChecks.schedule).toEqual(runWithoutChecks.schedule);
+      expect(runWithChecks.marks).toEqual(runWithoutChecks.marks);
     }
   },
 );
@@ -85,11 +87,11 @@ test('a violated invariant ends the run before any client observes an anomaly', 
   const file = fileURLToPath(new URL('../../plans/bugs/raft-kv/two-leaders-one-term.yaml', import.meta.url));
   const loaded = loadPlan(file, { host: 'sim', seed: 1, set: [BOTH_CHECKS_OVERRIDE] }, catalogue);
   if ('problems' in loaded) throw new Error(JSON.stringify(loaded.problems));
-  const { verdict, seen, checks, history, virtual } = await simulate(loaded.plan);
+  const { verdict, onlineViolation, checks, history, virtual } = await simulate(loaded.plan);
   expect(verdict).toBe('invalid');
-  expect(seen?.checker).toBe('invariants');
-  expect(seen?.description).toMatch(/^one-leader-a-term: n\d and n\d both led term \d+$/);
-  expect(isStatusPoll(history[seen!.index]!)).toBe(true);
+  expect(onlineViolation?.checker).toBe('invariants');
+  expect(onlineViolation?.description).toMatch(/^one-leader-a-term: n\d and n\d both led term \d+$/);
+  expect(isStatusPoll(history[onlineViolation!.index]!)).toBe(true);
   expect(virtual).toBeLessThan(loaded.plan.time);
   expect(checks.slice(0, 2).map(({ checker, verdict }) => [checker, verdict])).toEqual([
     ['linearizable', 'valid'],
@@ -113,8 +115,8 @@ test.each([
   const file = fileURLToPath(new URL(`../../plans/bugs/${bug}.yaml`, import.meta.url));
   const loaded = loadPlan(file, { host: 'sim', set: ['checks=[invariants]'] }, catalogue);
   if ('problems' in loaded) throw new Error(JSON.stringify(loaded.problems));
-  const { seen, history } = await simulate(loaded.plan);
-  expect(seen).toMatchObject({ checker: 'invariants' });
-  expect(seen!.description.split(':')[0]).toBe(invariant);
-  expect(isStatusPoll(history[seen!.index]!)).toBe(true);
+  const { onlineViolation, history } = await simulate(loaded.plan);
+  expect(onlineViolation).toMatchObject({ checker: 'invariants' });
+  expect(onlineViolation!.description.split(':')[0]).toBe(invariant);
+  expect(isStatusPoll(history[onlineViolation!.index]!)).toBe(true);
 });

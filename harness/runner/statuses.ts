@@ -38,7 +38,7 @@ interface StatusContext {
 /** Polls all nodes concurrently and records their statuses in node order, not response order. */
 export async function recordStatuses(
   { host, history }: StatusContext,
-  onPolled: (look: PolledNode) => void = () => {},
+  onPolled: (polledNode: PolledNode) => void = () => {},
 ): Promise<void> {
   const looks = await Promise.all(host.nodes.map((node) => pollNode(host, node, onPolled)));
   for (const { node, status } of looks) history.record(statusEntry(node, host.state(node), status));
@@ -63,15 +63,15 @@ export function needsFrequentPolls({ checks, system }: Plan): boolean {
 async function pollNode(
   host: StatusContext['host'],
   node: NodeId,
-  onPolled: (look: PolledNode) => void,
+  onPolled: (polledNode: PolledNode) => void,
 ): Promise<PolledNode> {
   // Report a node that cannot respond right away, without waiting for the request to time out.
   const state = host.state(node);
   if (state !== 'up') onPolled({ node, state, status: undefined });
   const status = await host.status(node);
-  const look = { node, state: host.state(node), status };
-  onPolled(look);
-  return look;
+  const polledNode = { node, state: host.state(node), status };
+  onPolled(polledNode);
+  return polledNode;
 }
 
 export interface PollOptions {
@@ -80,7 +80,7 @@ export interface PollOptions {
   /** Interval in ms. Defaults to `POLL_INTERVAL_MS`. */
   readonly intervalMs?: number;
   /** Called for each node as soon as it has responded or failed to respond. */
-  readonly onPolled?: ((look: PolledNode) => void) | undefined;
+  readonly onPolled?: ((polledNode: PolledNode) => void) | undefined;
 }
 
 /** Polls all nodes in non-overlapping rounds until `signal` aborts. */

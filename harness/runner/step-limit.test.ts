@@ -10,7 +10,7 @@ afterEach(() => void vi.useRealTimers());
 function eventsForStepCounts(counts: readonly number[], stopsAfter = Infinity): string[] {
   const events: string[] = [];
   let count = 0;
-  const note = (what: string): void => void events.push(`${count}: ${what}`);
+  const note = (label: string): void => void events.push(`${count}: ${label}`);
   const stop = watchSteps({
     limit: 1000,
     steps: () => count,

@@ -10,7 +10,7 @@ const OVERRUN_FACTOR = 1.5;
 export interface StepLimitOptions {
   readonly limit: number;
   readonly steps: () => number;
-  readonly timeline: Pick<Timeline, 'after'>;
+  readonly timeline: Pick<Timeline, 'setTimer'>;
   readonly history: Pick<Recorder, 'record'>;
   /** Ends the workload and the faults. */
   readonly onLimit: () => void;
@@ -22,7 +22,7 @@ export interface StepLimitOptions {
 export function watchSteps(options: StepLimitOptions): () => void {
   const { limit, steps, timeline, history, onLimit, onOverrun } = options;
   let reachedAt: number | undefined;
-  let cancel = timeline.after(POLL_INTERVAL_MS, poll);
+  let cancel = timeline.setTimer(POLL_INTERVAL_MS, poll);
   return () => cancel();
 
   function poll(): void {
@@ -31,7 +31,7 @@ export function watchSteps(options: StepLimitOptions): () => void {
       history.record({ process: 'runner', type: 'info', f: 'step-limit', value: limit });
       return onOverrun();
     }
-    cancel = timeline.after(POLL_INTERVAL_MS, poll);
+    cancel = timeline.setTimer(POLL_INTERVAL_MS, poll);
     if (reachedAt !== undefined || count < limit) return;
     reachedAt = count;
     onLimit();

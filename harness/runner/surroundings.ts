@@ -35,20 +35,20 @@ export interface CommandSurroundings {
 /** Returns the plan and the environment as the sandbox gets them, and where it must show the project. */
 export function recordSurroundings(
   { plan, env }: PlanAndEnvironment,
-  place: RunLocation,
+  runLocation: RunLocation,
 ): PlanAndEnvironment & { readonly alias?: FolderAlias } {
-  const { folder, isTraced, usesOwnVariables } = place;
-  const { recorded, project, alias } = locateProjectFor(planFolderOf(plan), place);
-  const shown = replaceFolder({ plan, env }, alias);
+  const { folder, isTraced, usesOwnVariables } = runLocation;
+  const { surroundings, project, alias } = locateProjectFor(planFolderOf(plan), runLocation);
+  const aliased = replaceFolder({ plan, env }, alias);
   // A recording lists its variables, also if it was made before plans could.
-  const inherited = recorded?.environment
-    ? shown.env
-    : variablesMatching(shown.env, inheritedVariablePatterns(plan));
+  const inherited = surroundings?.environment
+    ? aliased.env
+    : variablesMatching(aliased.env, inheritedVariablePatterns(plan));
   const environment = isTraced
-    ? tracedEnvironment(inherited, { recorded: recorded?.environment, usesOwnVariables })
+    ? tracedEnvironment(inherited, { recordedEnvironment: surroundings?.environment, usesOwnVariables })
     : undefined;
   writeSurroundings(folder, { project, environment: environment?.record });
-  return { plan: shown.plan, env: environment?.env ?? env, ...(alias && { alias }) };
+  return { plan: aliased.plan, env: environment?.env ?? env, ...(alias && { alias }) };
 }
 
 /** For a run outside a sandbox, records only where the project is. */
@@ -61,44 +61,51 @@ export function recordProject(plan: Plan, folder: string): void {
 export function recordCommandSurroundings(
   cwd: string,
   folder: string,
-  replaying: ReplaySettings,
+  replaySettings: ReplaySettings,
 ): CommandSurroundings {
-  const { recorded, project, alias } = locateProjectFor(cwd, { ...replaying, folder, isTraced: true });
+  const { surroundings, project, alias } = locateProjectFor(cwd, {
+    ...replaySettings,
+    folder,
+    isTraced: true,
+  });
   const { env, record } = tracedEnvironment(replaceFolder(sandboxEnvironment(), alias), {
-    recorded: recorded?.environment,
-    usesOwnVariables: replaying.usesOwnVariables,
+    recordedEnvironment: surroundings?.environment,
+    usesOwnVariables: replaySettings.usesOwnVariables,
     isCommand: true,
   });
   return {
     env,
     alias,
-    save: (into, runFolder) =>
-      writeSurroundings(into, { project: project && { ...project, runFolder }, environment: record }),
+    save: (targetFolder, runFolder) =>
+      writeSurroundings(targetFolder, { project: project && { ...project, runFolder }, environment: record }),
   };
 }
 
 /** Returns whether a replay of `recording` on this machine gets a stand-in for some variable. */
 export function usesPlaceholderValues(recording: string): boolean {
-  const recorded = readSurroundings(recording)?.environment;
-  const [usual, own] = [false, true].map((usesOwnVariables) =>
-    JSON.stringify(tracedEnvironment(sandboxEnvironment(), { recorded, usesOwnVariables }).env),
+  const recordedEnvironment = readSurroundings(recording)?.environment;
+  const [defaultEnvironment, ownEnvironment] = [false, true].map((usesOwnVariables) =>
+    JSON.stringify(tracedEnvironment(sandboxEnvironment(), { recordedEnvironment, usesOwnVariables }).env),
   );
-  return usual !== own;
+  return defaultEnvironment !== ownEnvironment;
 }
 
 function locateProjectFor(
   inside: string | undefined,
   { folder, isTraced, recording }: RunLocation,
-): Pick<Surroundings, 'project'> & { recorded: Surroundings | undefined; alias: FolderAlias | undefined } {
-  const recorded = recording === undefined ? undefined : readSurroundings(recording);
-  const root = recorded?.project && locateProject(recorded.project, recording!);
+): Pick<Surroundings, 'project'> & {
+  surroundings: Surroundings | undefined;
+  alias: FolderAlias | undefined;
+} {
+  const surroundings = recording === undefined ? undefined : readSurroundings(recording);
+  const root = surroundings?.project && locateProject(surroundings.project, recording!);
   const project = inside === undefined ? undefined : projectOf(inside, realpathSync(folder), root);
-  const shownAs = recorded?.project?.shownAs;
+  const shownAs = surroundings?.project?.shownAs;
   const alias =
     isTraced && project !== undefined && shownAs !== undefined && isAliasSafe(project.path, shownAs, folder)
       ? { path: project.path, shownAs }
       : undefined;
-  return { recorded, project: project && { ...project, ...alias }, alias };
+  return { surroundings, project: project && { ...project, ...alias }, alias };
 }
 
 /** Returns undefined if the plan names no file of the user's. */
@@ -111,7 +118,7 @@ function planFolderOf({ system, workload }: Plan): string | undefined {
 /** The alias must not hide anything that the run needs. */
 function isAliasSafe(path: string, shownAs: string, folder: string): boolean {
   const needed = [path, folder, process.execPath, fileURLToPath(import.meta.url)];
-  return !isWithin(shownAs, path) && !needed.some((each) => isWithin(each, shownAs));
+  return !isWithin(shownAs, path) && !needed.some((neededPath) => isWithin(neededPath, shownAs));
 }
 
 function replaceFolder<Value>(value: Value, alias: FolderAlias | undefined): Value {

@@ -30,7 +30,7 @@ export function invokeUnrecorded(
     const settle = (): void => {
       if (results.includes(undefined) && !results.some((result) => result?.type === 'ok')) return;
       replaceWatchdog();
-      timeline.settled();
+      timeline.markSettled();
       resolve(results);
     };
     const complete = (index: number, answer: Completion): void => {
@@ -41,7 +41,7 @@ export function invokeUnrecorded(
       settle();
     };
     replaceWatchdog(() =>
-      timeline.after(2 * opTimeout + GRACE_MS, () =>
+      timeline.setTimer(2 * opTimeout + GRACE_MS, () =>
         operations.forEach((_, index) => runGuarded(() => complete(index, NO_ANSWER))),
       ),
     );

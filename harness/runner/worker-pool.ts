@@ -20,7 +20,7 @@ export interface Worker {
   process: number;
   connection: Client;
   /** The operation in progress, or undefined if the worker is idle. */
-  current: PendingOperation | undefined;
+  currentOperation: PendingOperation | undefined;
 }
 
 export interface PendingOperation {
@@ -63,18 +63,18 @@ export class WorkerPool {
       client: process,
       process,
       connection: this.#newClient(process, process),
-      current: undefined,
+      currentOperation: undefined,
     }));
     this.#idleWorkers = [...this.workers].reverse();
   }
 
   /** The workers that can start an operation. The one that was released last is at the end. */
-  get idle(): readonly Worker[] {
+  get idleWorkers(): readonly Worker[] {
     return this.#idleWorkers;
   }
 
-  /** Removes the worker at `position` from `idle`, and returns it. */
-  take(position: number): Worker {
+  /** Removes the worker at `position` from `idleWorkers`, and returns it. */
+  takeIdleWorker(position: number): Worker {
     return position === this.#idleWorkers.length - 1
       ? this.#idleWorkers.pop()!
       : this.#idleWorkers.splice(position, 1)[0]!;
@@ -102,7 +102,7 @@ export class WorkerPool {
   /** Closes all clients, and forgets their operations in progress. */
   close(): void {
     for (const worker of this.workers) {
-      worker.current = undefined;
+      worker.currentOperation = undefined;
       try {
         worker.connection.close();
       } catch (error) {

@@ -10,7 +10,7 @@ import { CoreQuota } from './core-quota.ts';
 import type { Engine, RunSettings, SeedRun } from './engine.ts';
 import { saveCommand } from './saved-command.ts';
 import type { HoldDropReason } from './sound-run.ts';
-import { tracedRuns, type TracedOptions, type TracedRuns } from './traced-runs.ts';
+import { tracedRuns, type TracedRunOptions, type TracedRuns } from './traced-runs.ts';
 
 export interface CommandRun extends Omit<SeedRun, keyof CommandOutcome>, CommandOutcome {
   readonly steps: number;
@@ -18,7 +18,7 @@ export interface CommandRun extends Omit<SeedRun, keyof CommandOutcome>, Command
   /** The file with the command's output. Absent for a seed that passed. */
   readonly output?: string;
   /** The comparison with an earlier failure of this seed. */
-  readonly earlier?: Comparison;
+  readonly comparisonWithEarlier?: Comparison;
   /** How many times a thread was held. */
   readonly holds: number;
   /** Set if the result is that of a run without holds. */
@@ -30,9 +30,9 @@ export interface CommandEngine extends Engine<CommandRun> {
 }
 
 /** Returns the folder for the results of a command. */
-export function commandFolder(argv: readonly string[], out: string): string {
+export function commandFolder(argv: readonly string[], resultsFolder: string): string {
   const id = createHash('sha256').update(argv.join('\0')).digest('hex').slice(0, 8);
-  return join(out, 'exec', `${basename(argv[0]!)}-${id}`);
+  return join(resultsFolder, 'exec', `${basename(argv[0]!)}-${id}`);
 }
 
 export function commandEngine(
@@ -42,7 +42,7 @@ export function commandEngine(
     parent,
     onOutput,
     failOnCrash,
-  }: Pick<TracedOptions, 'parent' | 'onOutput'> & { readonly failOnCrash: boolean },
+  }: Pick<TracedRunOptions, 'parent' | 'onOutput'> & { readonly failOnCrash: boolean },
 ): CommandEngine {
   const runs = tracedRuns(settings, { parent, onOutput, dumps: true });
   const cores = new CoreQuota();
@@ -51,9 +51,9 @@ export function commandEngine(
     tests: [basename(argv[0]!)],
     run: ({ test, seed }, signal) =>
       runs.run(argv, seed, signal, (traced) => {
-        const { virtualMs, steps, hash, folder, holds, dropped } = traced;
-        const kept = join(parent, `seed-${seed}${settings.holdsFrom === undefined ? '' : '-listed'}`);
-        const earlier = compareRuns(kept, folder);
+        const { virtualMs, steps, hash, folder, holds, holdDropReason } = traced;
+        const keptFolder = join(parent, `seed-${seed}${settings.holdsFrom === undefined ? '' : '-listed'}`);
+        const comparisonWithEarlier = compareRuns(keptFolder, folder);
         const outcome = outcomeOf(traced, settings.timeout, failOnCrash);
         const run = {
           test,
@@ -62,17 +62,17 @@ export function commandEngine(
           virtualMs,
           steps,
           hash,
-          ...(earlier && { earlier }),
+          ...(comparisonWithEarlier && { comparisonWithEarlier }),
           holds: holds?.count ?? 0,
-          ...(dropped && { holdsDropped: dropped }),
+          ...(holdDropReason && { holdsDropped: holdDropReason }),
         };
-        rmSync(kept, { recursive: true, force: true });
+        rmSync(keptFolder, { recursive: true, force: true });
         if (run.status === 'passed') return run;
         if (!cores.shouldKeepCoreFiles(run)) dropCores(folder);
         saveCommand(folder, { argv, seed, settings });
-        runs.surroundings.save(folder, join(realpathSync(parent), basename(kept)));
-        renameSync(folder, kept);
-        return { ...run, output: join(kept, OUTPUT_FILE) };
+        runs.surroundings.save(folder, join(realpathSync(parent), basename(keptFolder)));
+        renameSync(folder, keptFolder);
+        return { ...run, output: join(keptFolder, OUTPUT_FILE) };
       }),
     close: runs.close,
   };

@@ -94,19 +94,19 @@ function failureFindings(end: TracerEnd, timeout: number, output: OutputLines): 
   // Failed tests explain an exit code, but not a signal.
   if (end.kind === 'exited' && end.code < 128 && tests.length > 0 && failed.isComplete)
     return [...tests, ...crashes.map(crashFinding)];
-  const { last, complaint, count } = lastAndErrorLines(withoutColors(output()));
+  const { lastLine, errorLine, count } = lastAndErrorLines(withoutColors(output()));
   const crash = crashes.at(-1);
   const isFatal =
     crash !== undefined &&
     count - crash.line < REPORT_LINES &&
-    (complaint === undefined || belongsTo(complaint, crash));
+    (errorLine === undefined || belongsTo(errorLine, crash));
   // A program that a signal kills has had no chance to say why, so only a complaint in its last line is a cause.
   const cause = isFatal
     ? crash.text
     : end.kind === 'exited' && tests.length === 0
-      ? (complaint?.text ?? last)
-      : complaint?.text === last
-        ? last
+      ? (errorLine?.text ?? lastLine)
+      : errorLine?.text === lastLine
+        ? lastLine
         : undefined;
   const exit = {
     checker: 'exit',
@@ -142,8 +142,8 @@ function belongsTo({ text, number }: NumberedLine, crash: CrashReport): boolean 
 }
 
 function lastAndErrorLines(lines: Iterable<string>): {
-  last: string | undefined;
-  complaint: NumberedLine | undefined;
+  lastLine: string | undefined;
+  errorLine: NumberedLine | undefined;
   count: number;
 } {
   const tail: NumberedLine[] = [];
@@ -152,13 +152,13 @@ function lastAndErrorLines(lines: Iterable<string>): {
     count++;
     if (text.trim() !== '' && tail.push({ text, number: count }) > MAX_ERROR_DISTANCE) tail.shift();
   }
-  const shown = tail.map(({ text, number }) => ({
+  const shownLines = tail.map(({ text, number }) => ({
     text: formatLogLine(text.replaceAll('\t', ' ').trimEnd()),
     number,
   }));
   return {
-    last: shown.at(-1)?.text.trim(),
-    complaint: shown.findLast(({ text }) => ERROR_LINE.test(text)),
+    lastLine: shownLines.at(-1)?.text.trim(),
+    errorLine: shownLines.findLast(({ text }) => ERROR_LINE.test(text)),
     count,
   };
 }

@@ -52,11 +52,11 @@ export async function explainHolds(
     best = await fewestHolds(best, async (list) => {
       if (performance.now() > deadline) throw new OutOfTimeError();
       onProgress?.(best.length, count++);
-      const held = await runs.runWith(argv, seed, { list, loops }, signal, (run) =>
+      const heldThreads = await runs.runWith(argv, seed, { list, loops }, signal, (run) =>
         recurs(run) ? holdsOf(run) : undefined,
       );
-      if (held !== undefined && held.length <= best.length) best = held;
-      return held;
+      if (heldThreads !== undefined && heldThreads.length <= best.length) best = heldThreads;
+      return heldThreads;
     });
   } catch (error) {
     if (!(error instanceof OutOfTimeError) && !signal.aborted) throw error;
@@ -64,9 +64,9 @@ export async function explainHolds(
   }
   return runs.runWith(argv, seed, { list: best, loops, locates: true }, undefined, (run) => {
     if (!recurs(run)) return undefined;
-    const held = readHolds(run.folder)?.held ?? [];
+    const heldThreads = readHolds(run.folder)?.held ?? [];
     onShrunk?.(run);
-    return { before: original.holds.length, held, isMinimal, runs: count };
+    return { before: original.holds.length, held: heldThreads, isMinimal, runs: count };
   });
 }
 

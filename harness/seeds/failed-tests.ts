@@ -85,21 +85,21 @@ export function parseFailedTests(output: Iterable<string>): FailedTests {
   let recent: string[] = [];
   let open: { readonly test: FailedTest; readonly after: RegExp } | undefined;
   /** The runner that has reported a failure and not yet ended. */
-  let running: RunnerFormat | undefined;
+  let runnerFormat: RunnerFormat | undefined;
   let hasEnded = false;
   let isComplete = true;
-  for (const whole of withMochaTitlesJoined(output)) {
-    const line = whole.slice(0, MAX_LINE_LENGTH).trimEnd();
+  for (const rawLine of withMochaTitlesJoined(output)) {
+    const line = rawLine.slice(0, MAX_LINE_LENGTH).trimEnd();
     const runner = ANY_FAILURE.test(line)
       ? RUNNER_FORMATS.find(({ failure }) => failure.test(line))
       : undefined;
     const [, name = '', given] = runner?.failure.exec(line) ?? [];
     // Some runners list the failures again after their end.
-    if (runner !== undefined && !(hasEnded && tests.has(name))) running = runner;
-    if (running?.end.test(line) === true) [running, hasEnded] = [undefined, true];
+    if (runner !== undefined && !(hasEnded && tests.has(name))) runnerFormat = runner;
+    if (runnerFormat?.end.test(line) === true) [runnerFormat, hasEnded] = [undefined, true];
     if (PROGRAM_FAILED.test(line)) {
-      isComplete &&= hasEnded && running === undefined;
-      [running, hasEnded] = [undefined, false];
+      isComplete &&= hasEnded && runnerFormat === undefined;
+      [runnerFormat, hasEnded] = [undefined, false];
     }
     if (runner !== undefined && tests.size < MAX_TESTS) {
       const test = tests.get(name) ?? { name: formatLogLine(name), cause: undefined };
@@ -120,7 +120,7 @@ export function parseFailedTests(output: Iterable<string>): FailedTests {
         [open, recent] = [undefined, recent.slice(CONTEXT_LINES / 2)];
     }
   }
-  return { tests: withoutParents([...tests.values()]), isComplete: isComplete && running === undefined };
+  return { tests: withoutParents([...tests.values()]), isComplete: isComplete && runnerFormat === undefined };
 }
 
 /** Mocha's final list spreads a title over one line for each suite. Yields each such title as one line. */

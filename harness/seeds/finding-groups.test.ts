@@ -8,7 +8,7 @@ function groupsOf(seeds: readonly number[]) {
     const finding = { checker: 'test', kind: seed === 5 ? 'other' : 'value #', summary: `value ${seed}` };
     groups.add({ test: 'TestA', seed, status: 'failed', findings: [finding], virtualMs: 0 });
   }
-  return groups.sorted;
+  return groups.sortedGroups;
 }
 
 test('groups of findings do not depend on the order in which runs finish', () => {

@@ -6,7 +6,7 @@ import type { SeedRun, TestCase } from './engine.ts';
 export interface FindingGroup<Run extends SeedRun> {
   /** As the lowest seed showed it. */
   readonly finding: Run['findings'][number];
-  readonly first: TestCase;
+  readonly firstCase: TestCase;
   /** In ascending order. */
   readonly seeds: readonly number[];
   readonly isKnown: boolean;
@@ -16,18 +16,18 @@ export class FindingGroups<Run extends SeedRun> {
   readonly #knownSignatures: KnownSignatures;
   readonly #groups = new Map<string, FindingGroup<Run> & { readonly seeds: number[] }>();
 
-  constructor(known: KnownSignatures) {
-    this.#knownSignatures = known;
+  constructor(knownSignatures: KnownSignatures) {
+    this.#knownSignatures = knownSignatures;
   }
 
   /** The most frequent comes first, except that other crashes in the output follow what failed the run. */
-  get sorted(): readonly FindingGroup<Run>[] {
+  get sortedGroups(): readonly FindingGroup<Run>[] {
     return [...this.#groups]
       .sort(
         ([one, a], [other, b]) =>
           Number(a.finding.checker === 'crash') - Number(b.finding.checker === 'crash') ||
           b.seeds.length - a.seeds.length ||
-          a.first.seed - b.first.seed ||
+          a.firstCase.seed - b.firstCase.seed ||
           one.localeCompare(other),
       )
       .map(([, group]) => ({ ...group, seeds: group.seeds.toSorted((a, b) => a - b) }));
@@ -41,8 +41,8 @@ export class FindingGroups<Run extends SeedRun> {
       const isKnown = isListed(finding, this.#knownSignatures);
       const seeds = group?.seeds ?? [];
       if (seeds.at(-1) !== seed) seeds.push(seed);
-      if (group === undefined || seed < group.first.seed)
-        this.#groups.set(key, { finding, first: { test, seed }, seeds, isKnown });
+      if (group === undefined || seed < group.firstCase.seed)
+        this.#groups.set(key, { finding, firstCase: { test, seed }, seeds, isKnown });
       return group === undefined && !isKnown;
     });
   }

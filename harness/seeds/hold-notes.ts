@@ -21,15 +21,16 @@ export class HoldNotes {
   }
 
   /** `key` names the test and the seed, which count once although shrinking runs them again. */
-  add(key: string, run: TracerSummary, dropped: HoldDropReason | undefined): void {
+  add(key: string, run: TracerSummary, holdDropReason: HoldDropReason | undefined): void {
     if (this.#failedSeeds.has(key)) return;
     if (!hasPassed(run)) this.#failedSeeds.add(key);
     const summary = run.holds;
     if (summary?.hasPreemptedLoops === true) this.#preemptedSeeds++;
     if (summary?.hasSlowedLoops === true && !hasPassed(run)) this.#slowedFailures++;
-    if (dropped !== undefined) this.#droppedCounts.set(dropped, (this.#droppedCounts.get(dropped) ?? 0) + 1);
+    if (holdDropReason !== undefined)
+      this.#droppedCounts.set(holdDropReason, (this.#droppedCounts.get(holdDropReason) ?? 0) + 1);
     for (const compiler of summary?.compilers ?? []) this.#compilers.add(compiler);
-    this.#hasHeld ||= (summary?.count ?? 0) > 0 || dropped !== undefined;
+    this.#hasHeld ||= (summary?.count ?? 0) > 0 || holdDropReason !== undefined;
     const unmatched = summary?.unmatched;
     if (unmatched !== undefined)
       this.#unmatchedNames = unmatched.filter((name) => this.#unmatchedNames?.includes(name) ?? true);
@@ -45,7 +46,7 @@ export class HoldNotes {
     const compilers = [...this.#compilers].sort().join(', ');
     return [
       ...[...this.#droppedCounts].map(
-        ([why, seeds]) => `${plural(seeds, 'seed')} ran without holds, because ${DROP_REASONS[why]}.`,
+        ([reason, seeds]) => `${plural(seeds, 'seed')} ran without holds, because ${DROP_REASONS[reason]}.`,
       ),
       ...(this.#preemptedSeeds === 0
         ? []

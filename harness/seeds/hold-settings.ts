@@ -27,8 +27,8 @@ export function holdOptionsOf(settings: RunSettings): HoldOptions | undefined {
       list: recordSchema.parse(JSON.parse(readFileSync(holdsFrom, 'utf8'))).held.map(({ hold }) => hold),
     };
   } catch (error) {
-    const why =
+    const reason =
       error instanceof Error && 'syscall' in error ? 'cannot be read' : 'is not the holds.json of a seed';
-    throw new HoldSettingsError(`--holds-from: ${holdsFrom} ${why}`);
+    throw new HoldSettingsError(`--holds-from: ${holdsFrom} ${reason}`);
   }
 }

@@ -28,7 +28,7 @@ async function runSeedLoop(
     seeds: 3,
     jobs: 1,
     failFast: false,
-    known: new Set(),
+    knownSignatures: new Set(),
     maxUnknown: 0.2,
     signal: new AbortController().signal,
     onRun: (run) => order.push(`${run.test}${run.seed}`),
@@ -60,7 +60,7 @@ test('a test that hangs is omitted from later seeds, and the others continue', a
 });
 
 test('a known finding stops neither the campaign nor its test', async () => {
-  const options = { failFast: true, known: new Set(['test: a']) };
+  const options = { failFast: true, knownSignatures: new Set(['test: a']) };
   expect(await runSeedLoop(({ test }) => (test === 'a' ? 'hung' : 'passed'), options)).toMatchObject({
     runs: 6,
     known: 3,
@@ -87,20 +87,20 @@ test("a multi-seed campaign's valid verdict always means that every finding is k
     'unknown',
     'skipped',
   );
-  const known = fc.subarray(['test: a', 'test: b']);
+  const knownArbitrary = fc.subarray(['test: a', 'test: b']);
   const share = fc.constantFrom(0, 0.2, 0.5, 1);
   await fc.assert(
     fc.asyncProperty(
       fc.array(status, { minLength: 6, maxLength: 6 }),
-      known,
+      knownArbitrary,
       share,
-      async (statuses, known, maxUnknown) => {
+      async (statuses, knownSignatures, maxUnknown) => {
         const statusOf = ({ test, seed }: TestCase) => statuses[2 * (seed - 5) + Number(test === 'b')]!;
-        const counts = await runSeedLoop(statusOf, { known: new Set(known), maxUnknown });
+        const counts = await runSeedLoop(statusOf, { knownSignatures: new Set(knownSignatures), maxUnknown });
         const having = (wanted: string): number => statuses.filter((one) => one === wanted).length;
         const tested = statuses.length - having('skipped');
         const isNew = statuses.some(
-          (one, at) => one === 'failed' && !known.includes(`test: ${'ab'[at % 2]}`),
+          (one, at) => one === 'failed' && !knownSignatures.includes(`test: ${'ab'[at % 2]}`),
         );
         const isEnough = having('unknown') < tested && having('unknown') / tested <= maxUnknown;
         expect(verdictOfSeeds(gateCounts(counts), maxUnknown) === 'valid').toBe(!isNew && isEnough);

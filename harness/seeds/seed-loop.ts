@@ -19,7 +19,7 @@ export interface LoopOptions<Run> {
   readonly seeds: number;
   readonly jobs: number;
   readonly failFast: boolean;
-  readonly known: KnownSignatures;
+  readonly knownSignatures: KnownSignatures;
   /** The tolerated share of unknown runs. The loop stops when the remaining runs cannot bring the share below it. */
   readonly maxUnknown: number;
   /** Stops the runs. Unfinished runs are not counted. */
@@ -65,7 +65,7 @@ export async function runSeeds<Run extends SeedRun>(
         continue;
       }
       const run = await engine.run(testCase, signal);
-      const result = resultOf(run, options.known);
+      const result = resultOf(run, options.knownSignatures);
       counts.runs++;
       counts[result]++;
       counts.virtualMs += run.virtualMs;
@@ -93,8 +93,8 @@ export function gateCounts({ runs, skipped, failed, unknown }: Readonly<Counts>)
   return { seeds: runs - skipped, invalid: failed, unknown };
 }
 
-function resultOf({ status, findings }: SeedRun, known: KnownSignatures): Result {
-  if (findings.some((finding) => !isListed(finding, known))) return 'failed';
+function resultOf({ status, findings }: SeedRun, knownSignatures: KnownSignatures): Result {
+  if (findings.some((finding) => !isListed(finding, knownSignatures))) return 'failed';
   if (status === 'unknown' || status === 'skipped') return status;
   if (findings.length > 0) return 'known';
   if (status !== 'passed') throw new Error('a failed run has no finding');

@@ -16,20 +16,25 @@ export async function runWithHoldFallback<Run extends TracerSummary>(
   holds: HoldOptions | undefined,
   loopRuns: LoopRuns,
   run: RunSeed<Run>,
-): Promise<{ readonly run: Run; readonly dropped?: HoldDropReason }> {
-  const held = await (holds === undefined ? run(undefined) : loopRuns.run(holds, run));
-  const { count = 0, loops } = held.holds ?? {};
-  if (hasPassed(held) || (held.holds?.hasBreakpoints !== true && count === 0)) return { run: held };
-  if (held.end.kind === 'unsupported') {
-    if (count === 0 || !hasSpun(held) || held.holds?.hasPreemptedLoops === true) return { run: held };
-    const plain = await run(undefined);
-    return plain.end.kind === 'unsupported' ? { run: held } : { run: plain, dropped: 'spins' };
+): Promise<{ readonly run: Run; readonly holdDropReason?: HoldDropReason }> {
+  const runWithHolds = await (holds === undefined ? run(undefined) : loopRuns.run(holds, run));
+  const { count = 0, loops } = runWithHolds.holds ?? {};
+  if (hasPassed(runWithHolds) || (runWithHolds.holds?.hasBreakpoints !== true && count === 0))
+    return { run: runWithHolds };
+  if (runWithHolds.end.kind === 'unsupported') {
+    if (count === 0 || !hasSpun(runWithHolds) || runWithHolds.holds?.hasPreemptedLoops === true)
+      return { run: runWithHolds };
+    const runWithoutHolds = await run(undefined);
+    return runWithoutHolds.end.kind === 'unsupported'
+      ? { run: runWithHolds }
+      : { run: runWithoutHolds, holdDropReason: 'spins' };
   }
   // Breakpoints alone do not change a run, unless the program can tell that they are there.
-  const dry = count === 0 ? held : await run({ ...holds, loops, isDry: true, locates: false });
-  if (hasPassed(dry)) return { run: held };
-  const dependsOnLoops = held.holds?.hasSlowedLoops === true || held.holds?.hasPreemptedLoops === true;
+  const dry = count === 0 ? runWithHolds : await run({ ...holds, loops, isDry: true, locates: false });
+  if (hasPassed(dry)) return { run: runWithHolds };
+  const dependsOnLoops =
+    runWithHolds.holds?.hasSlowedLoops === true || runWithHolds.holds?.hasPreemptedLoops === true;
   const plain = await run(dependsOnLoops ? { list: [], loops } : undefined);
   const endsAlike = JSON.stringify(plain.end) === JSON.stringify(dry.end);
-  return endsAlike ? { run: held } : { run: plain, dropped: 'notices breakpoints' };
+  return endsAlike ? { run: runWithHolds } : { run: plain, holdDropReason: 'notices breakpoints' };
 }

@@ -66,8 +66,8 @@ export function parseTestCounts(output: Iterable<string>): TestCounts | undefine
   let goPassed: string | undefined;
   let unittest: number | undefined;
   let hasUnittestPass = false;
-  for (const whole of output) {
-    const line = whole.slice(0, MAX_LINE_LENGTH).trimEnd();
+  for (const rawLine of output) {
+    const line = rawLine.slice(0, MAX_LINE_LENGTH).trimEnd();
     let match: RegExpExecArray | null;
     if ((match = GO_RESULT.exec(line))) {
       const [, result, name = ''] = match;

@@ -24,10 +24,10 @@ export interface TracedRun extends TracerSummary {
   readonly folder: string;
   readonly outputFile: string;
   /** Set if this is the seed's run without holds. */
-  readonly dropped?: HoldDropReason | undefined;
+  readonly holdDropReason?: HoldDropReason | undefined;
 }
 
-export interface TracedOptions extends ReplaySettings {
+export interface TracedRunOptions extends ReplaySettings {
   /** The folder in which each run gets a temporary one. */
   readonly parent: string;
   /** The working directory. Defaults to that of the harness. */
@@ -41,7 +41,7 @@ export interface TracedOptions extends ReplaySettings {
 /** The run's folder is removed after this returns, unless it moves the folder. */
 type RunCallback<T> = (run: TracedRun) => T | Promise<T>;
 
-type RunOnce = (
+type SingleRunFunction = (
   holds: HoldOptions | undefined,
   options?: { readonly isShown: boolean; readonly dumps: boolean | undefined; readonly seedOffset: number },
 ) => Promise<TracedRun>;
@@ -74,7 +74,7 @@ export interface TracedRuns {
 
 export function tracedRuns(
   settings: SeedSettings,
-  { parent, cwd, onOutput, dumps, ...replaying }: TracedOptions,
+  { parent, cwd, onOutput, dumps, ...replaying }: TracedRunOptions,
 ): TracedRuns {
   makeFolder(parent);
   const surroundings = recordCommandSurroundings(cwd ?? process.cwd(), parent, replaying);
@@ -98,7 +98,7 @@ export function tracedRuns(
     argv: readonly string[],
     seed: number,
     signal: AbortSignal | undefined,
-    work: (once: RunOnce) => Promise<T>,
+    work: (once: SingleRunFunction) => Promise<T>,
     variation?: RunVariation,
   ): Promise<T> {
     const folders: string[] = [];
@@ -134,27 +134,32 @@ export function tracedRuns(
     notes,
     surroundings,
     run: (argv, seed, signal, use) =>
-      withRuns(argv, seed, signal, async (once) => {
+      withRuns(argv, seed, signal, async (runOnce) => {
         const first = configured && { ...configured, locates: onOutput !== undefined };
-        let shown: Promise<TracedRun> | undefined;
-        const { run, dropped } = await runWithHoldFallback(first, loopRuns, (holds, seedOffset = 0) => {
-          const started = once(holds, { isShown: shown === undefined, dumps, seedOffset });
-          shown ??= started;
-          return started;
-        });
-        notes.add([seed, ...argv].join('\0'), run, dropped);
-        if (run.folder !== (await shown)?.folder && onOutput !== undefined) {
-          onOutput(`\nThe same seed ${describeRerun(run, dropped)}:`);
+        let shownRun: Promise<TracedRun> | undefined;
+        const { run, holdDropReason } = await runWithHoldFallback(
+          first,
+          loopRuns,
+          (holds, seedOffset = 0) => {
+            const started = runOnce(holds, { isShown: shownRun === undefined, dumps, seedOffset });
+            shownRun ??= started;
+            return started;
+          },
+        );
+        notes.add([seed, ...argv].join('\0'), run, holdDropReason);
+        if (run.folder !== (await shownRun)?.folder && onOutput !== undefined) {
+          onOutput(`\nThe same seed ${describeRerun(run, holdDropReason)}:`);
           followOutput(run.outputFile, onOutput)();
         }
-        return use({ ...run, dropped });
+        return use({ ...run, holdDropReason });
       }),
     runWith: (argv, seed, holds, signal, use, variation) =>
       withRuns(
         argv,
         seed,
         signal,
-        async (once) => use(await once(holds && { loops: recordedLoops, ...holds, only: configured?.only })),
+        async (runOnce) =>
+          use(await runOnce(holds && { loops: recordedLoops, ...holds, only: configured?.only })),
         variation,
       ),
     close: keepTracers(),

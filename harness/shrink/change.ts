@@ -14,8 +14,8 @@ export function withSchedule(plan: Plan, schedule: readonly Fault[]): Plan {
   return { ...plan, schedule };
 }
 
-/** Removes unused clients and keys, keeping at least the counts in `least`, and renumbers the rest. */
-export function renumberClientsAndKeys(plan: Plan, least: { clients?: number; keys?: number } = {}): Plan {
+/** Removes unused clients and keys, keeping at least the counts in `minimums`, and renumbers the rest. */
+export function renumberClientsAndKeys(plan: Plan, minimums: { clients?: number; keys?: number } = {}): Plan {
   const { operations } = plan.workload;
   if (operations === undefined) return plan;
   const clients = [...new Set(operations.map(({ client }) => client))].sort((a, b) => a - b);
@@ -26,8 +26,8 @@ export function renumberClientsAndKeys(plan: Plan, least: { clients?: number; ke
     ...plan,
     workload: {
       ...plan.workload,
-      clients: Math.max(1, least.clients ?? 0, clients.length),
-      keys: Math.max(1, least.keys ?? 0, keys.length),
+      clients: Math.max(1, minimums.clients ?? 0, clients.length),
+      keys: Math.max(1, minimums.keys ?? 0, keys.length),
       operations: operations.map((operation) => ({
         ...operation,
         client: clients.indexOf(operation.client),
@@ -38,20 +38,20 @@ export function renumberClientsAndKeys(plan: Plan, least: { clients?: number; ke
 }
 
 /** Removes nodes, and the faults that affect only those nodes, and renumbers the remaining nodes. */
-export function withoutNodes(plan: Plan, gone: readonly string[]): Plan {
+export function withoutNodes(plan: Plan, removedNodes: readonly string[]): Plan {
   const all = nodeNames(plan);
-  const kept = all.filter((node) => !gone.includes(node));
+  const keptNodes = all.filter((node) => !removedNodes.includes(node));
   const { described } = plan.system;
   const system = {
     ...plan.system,
-    nodes: kept.length,
-    ...(described?.names && { described: { ...described, names: all.slice(0, kept.length) } }),
+    nodes: keptNodes.length,
+    ...(described?.names && { described: { ...described, names: all.slice(0, keptNodes.length) } }),
   };
   const names = nodeNames({ system });
   const nameOf = (end: string): string | undefined => {
     const node = nodeOf(end);
     if (!all.includes(node)) return end;
-    return kept.includes(node) ? names[kept.indexOf(node)]! + end.slice(node.length) : undefined;
+    return keptNodes.includes(node) ? names[keptNodes.indexOf(node)]! + end.slice(node.length) : undefined;
   };
   return {
     ...plan,
@@ -67,19 +67,19 @@ export function withoutNodes(plan: Plan, gone: readonly string[]): Plan {
   };
 }
 
-/** Moves a fault from each node to the node that is `by` places later in `nodes`, wrapping around. */
-export function rotateNodes(fault: Fault, nodes: readonly string[], by: number): Fault {
+/** Moves a fault from each node to the node that is `shift` places later in `nodes`, wrapping around. */
+export function rotateNodes(fault: Fault, nodes: readonly string[], shift: number): Fault {
   return renameNodes(fault, (end) => {
     const node = nodeOf(end);
     const index = nodes.indexOf(node);
-    return index < 0 ? end : nodes[(index + by) % nodes.length]! + end.slice(node.length);
+    return index < 0 ? end : nodes[(index + shift) % nodes.length]! + end.slice(node.length);
   })[0]!;
 }
 
-function renameNodes(given: Fault, nameOf: (end: string) => string | undefined): Fault[] {
-  const node = given.on?.node && nameOf(given.on.node);
-  if (given.on?.node !== undefined && node === undefined) return [];
-  const fault = given.on && node ? { ...given, on: { ...given.on, node } } : given;
+function renameNodes(givenFault: Fault, nameOf: (end: string) => string | undefined): Fault[] {
+  const node = givenFault.on?.node && nameOf(givenFault.on.node);
+  if (givenFault.on?.node !== undefined && node === undefined) return [];
+  const fault = givenFault.on && node ? { ...givenFault, on: { ...givenFault.on, node } } : givenFault;
   const { effect } = fault;
   if ('links' in effect) {
     const links = effect.links.flatMap(({ from, to }): Link[] => {
@@ -106,8 +106,8 @@ export function withEffect({ at, until, on }: Fault, effect: Effect): Fault {
  * are clamped to `to`, to guard against rounding errors.
  */
 export function shiftEarlier(plan: Plan, from: number, to: number): Plan {
-  const by = from - to;
-  return withTimes(plan, (time) => (time >= from ? Math.max(to, nanoseconds(time - by)) : time));
+  const shift = from - to;
+  return withTimes(plan, (time) => (time >= from ? Math.max(to, nanoseconds(time - shift)) : time));
 }
 
 /** Maps every time in a plan, and its duration, with an order-preserving function. */

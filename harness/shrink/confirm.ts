@@ -16,7 +16,7 @@ export interface RealTimeConfirmation {
 
 /** Runs the shrunk plan up to `times` times in real time. Returns undefined if no run was made. */
 export async function confirmInRealTime(
-  { smallest: { plan }, violation }: ShrinkResult,
+  { smallestRun: { plan }, violation }: ShrinkResult,
   times: number,
   catalogue: Catalogue,
   signal: AbortSignal,
@@ -26,12 +26,12 @@ export async function confirmInRealTime(
     : plan.host;
   const real = revalidate({ ...plan, host }, catalogue).plan;
   if (real === undefined || trialOf(real).isDeterministic) return undefined;
-  let [runs, shown] = [0, 0];
+  let [runs, reproducedCount] = [0, 0];
   while (runs < times && !signal.aborted) {
     const run = await trialOf(real).run(real, { signal });
     if (signal.aborted) break;
     runs++;
-    if (matchingFinding(run, violation) !== undefined) shown++;
+    if (matchingFinding(run, violation) !== undefined) reproducedCount++;
   }
-  return runs === 0 ? undefined : { host, runs, shown };
+  return runs === 0 ? undefined : { host, runs, shown: reproducedCount };
 }

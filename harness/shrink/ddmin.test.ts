@@ -4,25 +4,25 @@ import { ddmin } from './ddmin.ts';
 
 const range = (count: number): number[] => Array.from({ length: count }, (_, i) => i);
 
-describe('keeps exactly the required items', () => {
+describe('the items that ddmin keeps', () => {
   test('ddmin keeps exactly the required items, for any set of them', async () => {
     await fc.assert(
       fc.asyncProperty(fc.nat(60), fc.array(fc.nat(60)), async (count, needed) => {
         const all = range(count);
         const must = [...new Set(needed.filter((n) => n < count))].sort((a, b) => a - b);
-        const kept = await ddmin(all, (rest) => Promise.resolve(must.every((n) => rest.includes(n))));
-        expect(kept).toEqual(must);
+        const keptItems = await ddmin(all, (rest) => Promise.resolve(must.every((n) => rest.includes(n))));
+        expect(keptItems).toEqual(must);
       }),
     );
   });
 
   test('ddmin finds three required items among a thousand with far fewer attempts than items', async () => {
     let attempts = 0;
-    const kept = await ddmin(range(1000), (rest) => {
+    const keptItems = await ddmin(range(1000), (rest) => {
       attempts++;
       return Promise.resolve([17, 400, 999].every((n) => rest.includes(n)));
     });
-    expect(kept).toEqual([17, 400, 999]);
+    expect(keptItems).toEqual([17, 400, 999]);
     expect(attempts).toBeLessThan(120);
   });
 });
@@ -39,10 +39,10 @@ test('the result of ddmin is 1-minimal if the test is monotonic', async () => {
         ) %
           3 ===
           0;
-      const kept = await ddmin(range(count), (rest) => Promise.resolve(fails(rest)));
-      expect(fails(kept)).toBe(true);
-      if (kept.length < 2) return;
-      for (const one of kept) expect(fails(kept.filter((other) => other !== one))).toBe(false);
+      const keptItems = await ddmin(range(count), (rest) => Promise.resolve(fails(rest)));
+      expect(fails(keptItems)).toBe(true);
+      if (keptItems.length < 2) return;
+      for (const one of keptItems) expect(fails(keptItems.filter((other) => other !== one))).toBe(false);
     }),
   );
 });
@@ -56,7 +56,7 @@ test('ddmin removes an item that is needed only while a removable item remains',
 
 test('ddmin removes no chunk smaller than `finest`', async () => {
   const removed: number[] = [];
-  const kept = await ddmin(
+  const keptItems = await ddmin(
     range(16),
     (rest) => {
       removed.push(16 - rest.length);
@@ -64,7 +64,7 @@ test('ddmin removes no chunk smaller than `finest`', async () => {
     },
     { finest: 4 },
   );
-  expect(kept).toHaveLength(16);
+  expect(keptItems).toHaveLength(16);
   expect(Math.min(...removed)).toBe(4);
 });
 

@@ -9,21 +9,21 @@
  */
 export async function ddmin<T>(
   items: readonly T[],
-  fails: (kept: readonly T[]) => Promise<boolean>,
+  fails: (keptItems: readonly T[]) => Promise<boolean>,
   { finest = 1 } = {},
 ): Promise<readonly T[]> {
   if (items.length === 0 || (await fails([]))) return [];
-  let kept = items;
-  for (let size = Math.ceil(kept.length / 2); size >= finest && kept.length > 1;) {
+  let keptItems = items;
+  for (let size = Math.ceil(keptItems.length / 2); size >= finest && keptItems.length > 1;) {
     let removed = false;
-    for (let end = kept.length; end > 0; end -= size) {
-      const rest = [...kept.slice(0, Math.max(0, end - size)), ...kept.slice(end)];
+    for (let end = keptItems.length; end > 0; end -= size) {
+      const rest = [...keptItems.slice(0, Math.max(0, end - size)), ...keptItems.slice(end)];
       if (rest.length === 0 || !(await fails(rest))) continue;
-      kept = rest;
+      keptItems = rest;
       removed = true;
     }
     // A removal can make other items removable, so repeat at size 1 until nothing changes.
     if (size > 1 || !removed) size = Math.floor(size / 2);
   }
-  return kept;
+  return keptItems;
 }

@@ -51,13 +51,13 @@ function roundUpToNanosecond(ms: number): number {
 /** Returns the generated operations with their clients, excluding the final reads. */
 function generatedOperations(history: readonly Op[], clients: number): readonly PlanOperation[] {
   const end = history.findIndex(({ process, f }) => process === 'runner' && f === 'final-reads');
-  const drawn = history.slice(0, end < 0 ? undefined : end).filter(isClientOp);
+  const clientOps = history.slice(0, end < 0 ? undefined : end).filter(isClientOp);
   // Measure times from the first operation, which is due when the load starts.
-  const start = drawn[0]?.time ?? 0;
+  const start = clientOps[0]?.time ?? 0;
   const clientOf = new Map<Op['process'], number>();
   const free = new Map<number, number>();
   let next = clients;
-  return drawn.flatMap(({ process, type, time, f, key, value }): PlanOperation[] => {
+  return clientOps.flatMap(({ process, type, time, f, key, value }): PlanOperation[] => {
     // After an indeterminate operation, a client continues under the next process number.
     const client = clientOf.get(process) ?? Number(process);
     if (type === 'info') clientOf.set(next++, client);

@@ -7,8 +7,8 @@ const shrink = (fails: (list: readonly Hold[]) => boolean) =>
   fewestHolds(holds, async (list) => (fails(list) ? list : undefined));
 
 test('shrinking keeps only the thread delays that a failure needs, each at about the shortest duration that works', async () => {
-  const has = (list: readonly Hold[], at: number, least: number): boolean =>
-    list.some((hold) => hold.at === at && hold.for >= least);
+  const has = (list: readonly Hold[], at: number, minDuration: number): boolean =>
+    list.some((hold) => hold.at === at && hold.for >= minDuration);
   expect(await shrink((list) => has(list, 3, 0) && has(list, 17, 1))).toMatchObject([
     { at: 3, for: 0.05 },
     { at: 17, for: 1.6 },

@@ -16,16 +16,17 @@ const MIN_HOLD_MS = 0.05;
 
 /** `holds` must make the run fail. The last list for which `trial` succeeds with fewer or shorter holds is the result. */
 export async function fewestHolds(holds: readonly Hold[], trial: HoldTrial): Promise<readonly Hold[]> {
-  const known = new Map<string, readonly Hold[] | undefined>();
+  const trialCache = new Map<string, readonly Hold[] | undefined>();
   const attempt: HoldTrial = async (list) => {
     const key = JSON.stringify(list);
-    if (!known.has(key)) known.set(key, await trial(list));
-    return known.get(key);
+    if (!trialCache.has(key)) trialCache.set(key, await trial(list));
+    return trialCache.get(key);
   };
-  const fewer = await removeHolds(holds, attempt);
-  const moved = fewer.length > SITE_SEARCH_HOLD_THRESHOLD ? await moveToOneSite(fewer, attempt) : undefined;
+  const reducedHolds = await removeHolds(holds, attempt);
+  const moved =
+    reducedHolds.length > SITE_SEARCH_HOLD_THRESHOLD ? await moveToOneSite(reducedHolds, attempt) : undefined;
   // Shorter holds disturb each other less, so more of them may have become removable.
-  return removeHolds(await shortenHolds(moved ?? fewer, attempt), attempt);
+  return removeHolds(await shortenHolds(moved ?? reducedHolds, attempt), attempt);
 }
 
 async function removeHolds(holds: readonly Hold[], attempt: HoldTrial): Promise<readonly Hold[]> {
@@ -33,7 +34,7 @@ async function removeHolds(holds: readonly Hold[], attempt: HoldTrial): Promise<
   // A failure often follows its cause at once.
   for (const hold of holds.slice(-MAX_SINGLE_HOLD_TRIALS).toReversed())
     if ((await attempt([hold])) !== undefined) return [hold];
-  return ddmin(holds, async (kept) => (await attempt(kept)) !== undefined);
+  return ddmin(holds, async (keptHolds) => (await attempt(keptHolds)) !== undefined);
 }
 
 /**
@@ -60,22 +61,22 @@ async function moveToOneSite(
       const held = await attempt(atEveryPass);
       if (held === undefined) continue;
       for (const single of variants.flat()) if ((await attempt([single])) !== undefined) return [single];
-      const fewer = await removeHolds(held, attempt);
-      if (fewer.length < (best ?? holds).length) best = fewer;
-      if (fewer.length <= SITE_SEARCH_HOLD_THRESHOLD) return best;
+      const reducedHolds = await removeHolds(held, attempt);
+      if (reducedHolds.length < (best ?? holds).length) best = reducedHolds;
+      if (reducedHolds.length <= SITE_SEARCH_HOLD_THRESHOLD) return best;
     }
   }
   return best;
 }
 
 async function shortenHolds(holds: readonly Hold[], attempt: HoldTrial): Promise<readonly Hold[]> {
-  let kept = holds;
+  let keptHolds = holds;
   for (const index of holds.keys()) {
     // A failure can skip a duration, as when it depends on the phase of a loop, so the shortest are tried first.
-    for (let duration = MIN_HOLD_MS; duration < kept[index]!.for; duration *= 2) {
-      const shorter = kept.with(index, { ...kept[index]!, for: duration });
-      if ((await attempt(shorter)) !== undefined) kept = shorter;
+    for (let duration = MIN_HOLD_MS; duration < keptHolds[index]!.for; duration *= 2) {
+      const shorter = keptHolds.with(index, { ...keptHolds[index]!, for: duration });
+      if ((await attempt(shorter)) !== undefined) keptHolds = shorter;
     }
   }
-  return kept;
+  return keptHolds;
 }

@@ -7,19 +7,19 @@ import type { TrialOptions } from '../trial/trial.ts';
 import type { FailingRun } from './failing.ts';
 
 export class KeptRuns {
-  readonly #keepPolicy: TrialOptions['keep'];
+  readonly #keepPolicy: TrialOptions['keepFolder'];
   readonly #folders = new Set<string>();
   #keptRun: FailingRun | undefined;
 
-  constructor(keep: TrialOptions['keep']) {
-    this.#keepPolicy = keep;
+  constructor(keepPolicy: TrialOptions['keepFolder']) {
+    this.#keepPolicy = keepPolicy;
   }
 
   /** Removes the folders of earlier attempts, and returns the options for the next run. */
-  next(): Pick<TrialOptions, 'keep'> {
+  prepareNextRun(): Pick<TrialOptions, 'keepFolder'> {
     this.removeAllBut(this.#keptRun);
     return this.#keepPolicy
-      ? { keep: { ...this.#keepPolicy, onFolder: (folder) => void this.#folders.add(folder) } }
+      ? { keepFolder: { ...this.#keepPolicy, onFolder: (folder) => void this.#folders.add(folder) } }
       : {};
   }
 

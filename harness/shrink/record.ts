@@ -18,7 +18,7 @@ import { matchingFinding, violationText } from './violation.ts';
 
 export interface RecordOptions {
   /** The parent directory of run folders. */
-  readonly out: string;
+  readonly resultsFolder: string;
   /** Stops the recording after a grace period. The folder then has the plan, and a verdict marked as interrupted. */
   readonly signal?: AbortSignal;
   readonly catalogue: Catalogue;
@@ -32,12 +32,12 @@ export interface RecordedShrink extends RunOutcome {
   readonly report: ShrinkReport;
 }
 
-export async function recordShrunk(shrunk: ShrinkResult, options: RecordOptions): Promise<RecordedShrink> {
-  const { out, catalogue, confirmations, signal = new AbortController().signal } = options;
-  const { recording } = shrunk.smallest.run;
+export async function recordShrunkRun(shrunk: ShrinkResult, options: RecordOptions): Promise<RecordedShrink> {
+  const { resultsFolder, catalogue, confirmations, signal = new AbortController().signal } = options;
+  const { recording } = shrunk.smallestRun.run;
   if (recording === undefined || !existsSync(recording.folder)) return recordAgain(shrunk, options, signal);
   const folder = new RunFolder(recording.folder);
-  updateLatestLink(resolve(out), folder.path);
+  updateLatestLink(resolve(resultsFolder), folder.path);
   const confirmation = await confirmInRealTime(shrunk, confirmations, catalogue, signal);
   const report = { ...reportOf(shrunk), ...(confirmation && { confirmation }) };
   folder.write(folder.shrink, `${JSON.stringify(report, null, 2)}\n`);
@@ -46,12 +46,12 @@ export async function recordShrunk(shrunk: ShrinkResult, options: RecordOptions)
 
 async function recordAgain(
   shrunk: ShrinkResult,
-  { out, reproduce }: RecordOptions,
+  { resultsFolder, reproduce }: RecordOptions,
   interrupt: AbortSignal,
 ): Promise<RecordedShrink> {
   const signal = abortAfterGrace(interrupt);
-  const outcome = await runPlan(shrunk.smallest.plan, {
-    out,
+  const outcome = await runPlan(shrunk.smallestRun.plan, {
+    resultsFolder,
     reproduce,
     signal,
     onEvent: () => undefined,
@@ -78,11 +78,11 @@ async function repeatFromFile(folder: RunFolder, history: readonly Op[], signal:
   if ('problems' in loaded) {
     throw new Error(`the saved shrunk plan is invalid:\n${formatProblems(loaded.problems)}`);
   }
-  const again = await trialOf(loaded.plan).run(loaded.plan, { signal });
+  const rerun = await trialOf(loaded.plan).run(loaded.plan, { signal });
   if (signal.aborted) return;
   const isSame =
-    again.history.length === history.length &&
-    again.history.every((op, index) => JSON.stringify(op) === JSON.stringify(history[index]));
+    rerun.history.length === history.length &&
+    rerun.history.every((op, index) => JSON.stringify(op) === JSON.stringify(history[index]));
   if (!isSame)
     throw new Error(`the shrunk plan gives a different history when it is loaded from ${folder.plan}`);
 }

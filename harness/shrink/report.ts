@@ -33,25 +33,25 @@ export interface ShrinkReport {
 
 export function reportOf({
   violation,
-  targetSignature: sought,
+  targetSignature,
   start,
-  minimal,
-  tried,
-  elapsed,
+  isMinimal,
+  attemptCount,
+  elapsedMs,
   steps,
-  smallest,
+  smallestRun,
 }: ShrinkResult): ShrinkReport {
   return {
     format: 1,
     violation: violationText(violation),
     signature: signatureOf(violation),
-    ...(!isListed(violation, new Set([sought])) && { changedFrom: sought }),
+    ...(!isListed(violation, new Set([targetSignature])) && { changedFrom: targetSignature }),
     from: sizeOf(start),
-    to: sizeOf(smallest),
-    minimal,
-    tried,
-    elapsed: Math.round(elapsed),
+    to: sizeOf(smallestRun),
+    minimal: isMinimal,
+    tried: attemptCount,
+    elapsed: Math.round(elapsedMs),
     steps,
-    ...(smallest.run.held && { held: smallest.run.held }),
+    ...(smallestRun.run.held && { held: smallestRun.run.held }),
   };
 }

@@ -63,16 +63,16 @@ const hasAllThreeCauses = (plan: Plan): boolean =>
 
 test('shrinking leaves only the two operations and the fault that the failure needs', async () => {
   const found = await runShrink(initialPlan, { judge: (plan) => resultOf(plan, hasAllThreeCauses(plan)) });
-  const { plan } = found.smallest;
+  const { plan } = found.smallestRun;
   expect(plan.workload.operations).toEqual([listedOperation(300, 0, 'k1'), listedOperation(1700, 1, 'k2')]);
   expect(plan.schedule).toEqual([partitionBetween(1000, 2000, 'n1-n2', 'n1-n3')]);
   expect(plan.workload).toMatchObject({ clients: 2, keys: 2 });
-  expect(found.minimal).toBe(true);
-  expect(found.tried).toBe(found.runs);
+  expect(found.isMinimal).toBe(true);
+  expect(found.attemptCount).toBe(found.runs);
 });
 
 test('the recorded shrinking steps lead from the original plan to the smallest, each with its cost', async () => {
-  const { steps, smallest, tried } = await runShrink(initialPlan, {
+  const { steps, smallestRun, attemptCount } = await runShrink(initialPlan, {
     judge: (plan) => resultOf(plan, hasAllThreeCauses(plan)),
   });
   expect(steps.map(({ pass }) => pass)).toEqual([
@@ -81,10 +81,10 @@ test('the recorded shrinking steps lead from the original plan to the smallest, 
     'unused clients and keys',
   ]);
   expect(steps[0]!.from).toEqual(sizeOf(failingRun(initialPlan)));
-  expect(steps.at(-1)!.to).toEqual(sizeOf(smallest));
+  expect(steps.at(-1)!.to).toEqual(sizeOf(smallestRun));
   for (const [i, step] of steps.slice(1).entries()) expect(step.from).toEqual(steps[i]!.to);
   for (const step of steps) expect(step.failed).toBeGreaterThan(0);
-  expect(steps.reduce((sum, step) => sum + step.tried, 0)).toBeLessThanOrEqual(tried);
+  expect(steps.reduce((sum, step) => sum + step.tried, 0)).toBeLessThanOrEqual(attemptCount);
 });
 
 test('shrinking repeats its passes until none makes progress', async () => {
@@ -96,9 +96,9 @@ test('shrinking repeats its passes until none makes progress', async () => {
         (!hasValue(plan, 'v0') || hasPartition(plan)) &&
         (hasValue(plan, 'v0') || !JSON.stringify(plan.schedule).includes('"n9"')),
     );
-  const { smallest } = await runShrink(initialPlan, { judge });
-  expect(smallest.plan.schedule).toEqual([]);
-  expect(smallest.plan.workload.operations).toHaveLength(1);
+  const { smallestRun } = await runShrink(initialPlan, { judge });
+  expect(smallestRun.plan.schedule).toEqual([]);
+  expect(smallestRun.plan.workload.operations).toHaveLength(1);
 });
 
 describe('retrying with another network seed', () => {
@@ -112,20 +112,20 @@ describe('retrying with another network seed', () => {
     );
 
   test('shrinking keeps a smaller plan that fails only with another network seed, together with that seed', async () => {
-    const { smallest } = await runShrink(initialPlan, { judge: flaky((draw) => draw === 7) });
-    expect(smallest.plan.workload.operations).toHaveLength(2);
-    expect(smallest.plan.seeds.network).toBe(7);
+    const { smallestRun } = await runShrink(initialPlan, { judge: flaky((draw) => draw === 7) });
+    expect(smallestRun.plan.workload.operations).toHaveLength(2);
+    expect(smallestRun.plan.seeds.network).toBe(7);
   });
 
   test('shrinking keeps the original network seed if the smaller plan still fails with it', async () => {
-    const { smallest } = await runShrink(initialPlan, { judge: flaky((draw) => draw === 0) });
-    expect(smallest.plan.seeds).toEqual({});
+    const { smallestRun } = await runShrink(initialPlan, { judge: flaky((draw) => draw === 0) });
+    expect(smallestRun.plan.seeds).toEqual({});
   });
 
   test('shrinking leaves the plan and its seeds unchanged if no network seed makes a smaller plan fail', async () => {
-    const { smallest, minimal, steps } = await runShrink(initialPlan, { judge: flaky(() => false) });
-    expect(smallest.plan).toEqual(initialPlan);
-    expect([minimal, steps]).toEqual([true, []]);
+    const { smallestRun, isMinimal, steps } = await runShrink(initialPlan, { judge: flaky(() => false) });
+    expect(smallestRun.plan).toEqual(initialPlan);
+    expect([isMinimal, steps]).toEqual([true, []]);
   });
 
   test('shrinking never runs a candidate plan twice with the same seeds', async () => {
@@ -144,7 +144,7 @@ describe('retrying with another network seed', () => {
 });
 
 test('shrinking rejects a candidate plan with a different violation or an unknown verdict', async () => {
-  const { smallest } = await runShrink(initialPlan, {
+  const { smallestRun } = await runShrink(initialPlan, {
     judge: (plan) => {
       if (hasAllThreeCauses(plan)) return runOf(plan, 'invalid');
       return (plan.workload.operations?.length ?? 0) % 2 === 0
@@ -152,26 +152,26 @@ test('shrinking rejects a candidate plan with a different violation or an unknow
         : runOf(plan, 'unknown');
     },
   });
-  expect(hasAllThreeCauses(smallest.plan)).toBe(true);
-  expect(smallest.plan.workload.operations).toHaveLength(2);
+  expect(hasAllThreeCauses(smallestRun.plan)).toBe(true);
+  expect(smallestRun.plan.workload.operations).toHaveLength(2);
 });
 
 test('when shrinking reaches its time limit, the smallest plan so far is kept and is not called minimal', async () => {
   let left = 6;
-  const { smallest, minimal, runs } = await runShrink(initialPlan, {
+  const { smallestRun, isMinimal, runs } = await runShrink(initialPlan, {
     judge: (plan) => resultOf(plan, hasAllThreeCauses(plan)),
     hasTimeLeft: () => left-- > 0,
   });
-  expect(minimal).toBe(false);
+  expect(isMinimal).toBe(false);
   expect(runs).toBeLessThanOrEqual(6);
-  expect(hasAllThreeCauses(smallest.plan)).toBe(true);
-  expect(smallest.plan.schedule!.length).toBeLessThan(3);
+  expect(hasAllThreeCauses(smallestRun.plan)).toBe(true);
+  expect(smallestRun.plan.schedule!.length).toBeLessThan(3);
 });
 
 test('Ctrl-C during shrinking keeps the smallest plan so far, whatever the result of the interrupted run', async () => {
   const stop = new AbortController();
   let runs = 0;
-  const { smallest } = await runShrink(initialPlan, {
+  const { smallestRun } = await runShrink(initialPlan, {
     signal: stop.signal,
     judge: (plan) => {
       if (++runs === 5) stop.abort();
@@ -179,21 +179,21 @@ test('Ctrl-C during shrinking keeps the smallest plan so far, whatever the resul
     },
   });
   expect(runs).toBe(5);
-  expect(hasAllThreeCauses(smallest.plan)).toBe(true);
+  expect(hasAllThreeCauses(smallestRun.plan)).toBe(true);
 });
 
 test('shrinking the same plan twice gives the same result, and the reported size never grows', async () => {
-  const once = async (): Promise<[Plan, Progress[]]> => {
+  const shrinkOnce = async (): Promise<[Plan, Progress[]]> => {
     const progress: Progress[] = [];
-    const { smallest } = await runShrink(initialPlan, {
+    const { smallestRun } = await runShrink(initialPlan, {
       judge: (plan) => resultOf(plan, hasAllThreeCauses(plan)),
       onProgress: (one) => progress.push(one),
     });
-    return [smallest.plan, progress];
+    return [smallestRun.plan, progress];
   };
-  const [first, second] = [await once(), await once()];
+  const [first, second] = [await shrinkOnce(), await shrinkOnce()];
   expect(first).toEqual(second);
   const ops = first[1].map(({ size }) => size.ops);
   expect(ops).toEqual([...ops].sort((a, b) => b - a));
-  expect(first[1].map(({ tried }) => tried)).toEqual(first[1].map((_, i) => i + 1));
+  expect(first[1].map(({ attemptCount }) => attemptCount)).toEqual(first[1].map((_, i) => i + 1));
 });

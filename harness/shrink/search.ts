@@ -30,9 +30,9 @@ export interface ShrinkStep {
 }
 
 export interface Progress {
-  readonly pass: string;
+  readonly passName: string;
   readonly size: PlanSize;
-  readonly tried: number;
+  readonly attemptCount: number;
 }
 
 export interface SearchOptions {
@@ -40,7 +40,7 @@ export interface SearchOptions {
   readonly run: (plan: Plan) => Promise<TrialRun | undefined>;
   readonly passes: readonly Pass[];
   /** Number of retries per candidate in each stage. Defaults to the stages of a simulation. */
-  readonly stages?: readonly number[];
+  readonly retriesPerStage?: readonly number[];
   /** Called for each candidate that fails. */
   readonly onFailing?: (failing: FailingRun) => void;
   /** Whether there is time for another attempt. */
@@ -50,16 +50,16 @@ export interface SearchOptions {
 }
 
 export interface SearchResult {
-  readonly smallest: FailingRun;
+  readonly smallestRun: FailingRun;
   /**
    * The smallest failing plan whose operations are still generated at random rather than listed. Defaults to the
    * starting plan.
    */
-  readonly drawn: FailingRun;
+  readonly smallestGeneratedRun: FailingRun;
   readonly steps: readonly ShrinkStep[];
-  readonly tried: number;
+  readonly attemptCount: number;
   /** True if no pass could remove more, false if the search was stopped early. */
-  readonly minimal: boolean;
+  readonly isMinimal: boolean;
 }
 
 export async function search(
@@ -67,15 +67,15 @@ export async function search(
   shows: (run: TrialRun) => boolean,
   options: SearchOptions,
 ): Promise<SearchResult> {
-  const { passes, stages = EXTRA_SEEDS, signal, hasTimeLeft, onProgress } = options;
+  const { passes, retriesPerStage = EXTRA_SEEDS, signal, hasTimeLeft, onProgress } = options;
   /** Number of network seeds with which each candidate did not fail, by digest. */
   const missed = new Map<string, number>();
   /** The crashes of the original run. A candidate with any other crash fails for a different reason. */
   const crashes = crashesOf(start.run);
   const steps: ShrinkStep[] = [];
-  let smallest = start;
-  let drawn = start;
-  let tried = 0;
+  let smallestRun = start;
+  let smallestGeneratedRun = start;
+  let attemptCount = 0;
   let failed = 0;
   let running = '';
   const isOver = (): boolean => signal.aborted || !hasTimeLeft();
@@ -90,42 +90,44 @@ export async function search(
         if (userErrorText(error) === undefined) throw error;
       });
       if (signal.aborted) return undefined;
-      tried++;
+      attemptCount++;
       const isFailing =
         run !== undefined && shows(run) && crashesOf(run).every((crash) => crashes.includes(crash));
       if (isFailing) {
         failed++;
-        smallest = { plan, run };
-        options.onFailing?.(smallest);
-        if (plan.workload.operations === undefined) drawn = smallest;
+        smallestRun = { plan, run };
+        options.onFailing?.(smallestRun);
+        if (plan.workload.operations === undefined) smallestGeneratedRun = smallestRun;
       } else missed.set(key, draw + 1);
-      onProgress({ pass: running, size: sizeOf(smallest), tried });
-      if (isFailing) return smallest;
+      onProgress({ passName: running, size: sizeOf(smallestRun), attemptCount });
+      if (isFailing) return smallestRun;
     }
     return undefined;
   };
 
-  for (const redraws of stages) {
-    for (let got = true; got && !isOver();) {
-      got = false;
+  for (const redraws of retriesPerStage) {
+    for (let hasProgressed = true; hasProgressed && !isOver();) {
+      hasProgressed = false;
       for (const pass of passes) {
         if (isOver()) break;
         running = pass.name;
-        const [before, triedBefore, failedBefore] = [smallest, tried, failed];
-        await pass.shrink(smallest, (candidate) => attempt(candidate, Math.max(redraws, pass.retries ?? 0)));
-        if (smallest === before) continue;
-        got = true;
+        const [before, triedBefore, failedBefore] = [smallestRun, attemptCount, failed];
+        await pass.shrink(smallestRun, (candidate) =>
+          attempt(candidate, Math.max(redraws, pass.retries ?? 0)),
+        );
+        if (smallestRun === before) continue;
+        hasProgressed = true;
         steps.push({
           pass: pass.name,
           from: sizeOf(before),
-          to: sizeOf(smallest),
-          tried: tried - triedBefore,
+          to: sizeOf(smallestRun),
+          tried: attemptCount - triedBefore,
           failed: failed - failedBefore,
         });
       }
     }
   }
-  return { smallest, drawn, steps, tried, minimal: !isOver() };
+  return { smallestRun, smallestGeneratedRun, steps, attemptCount, isMinimal: !isOver() };
 }
 
 function withNetworkSeed(plan: Plan, draw: number): Plan {

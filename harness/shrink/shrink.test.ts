@@ -7,7 +7,7 @@ import { loadCatalogue, loadPlan, type Plan } from '../plan/index.ts';
 import { simulate } from '../runner/run-in-memory.ts';
 import { RunFolder } from '../store/run-folder.ts';
 import { sizeOf } from './failing.ts';
-import { recordShrunk } from './record.ts';
+import { recordShrunkRun } from './record.ts';
 import { shrinkRun } from './shrink.ts';
 import { findingNamed } from './violation.ts';
 
@@ -34,13 +34,13 @@ test(
       catalogue,
       budget: HOUR,
     });
-    expect(shrunk?.minimal).toBe(true);
-    const size = sizeOf(shrunk!.smallest);
+    expect(shrunk?.isMinimal).toBe(true);
+    const size = sizeOf(shrunk!.smallestRun);
     expect(size.ops).toBeLessThanOrEqual(5);
     expect(size.faults).toBeLessThanOrEqual(2);
 
-    const { folder, verdict, report } = await recordShrunk(shrunk!, {
-      out: resultsFolder,
+    const { folder, verdict, report } = await recordShrunkRun(shrunk!, {
+      resultsFolder,
       reproduce: () => [],
       catalogue,
       confirmations: 0,
@@ -51,25 +51,25 @@ test(
       JSON.parse(JSON.stringify(report)),
     );
 
-    const again = loadPlan(new RunFolder(folder).plan, {}, catalogue);
-    if ('problems' in again) throw new Error(JSON.stringify(again.problems));
+    const reloaded = loadPlan(new RunFolder(folder).plan, {}, catalogue);
+    if ('problems' in reloaded) throw new Error(JSON.stringify(reloaded.problems));
     // `rate` and `ops` have no effect on listed operations, so they are not saved and come back as defaults.
-    const { rate, ops } = again.plan.workload;
-    const { plan } = shrunk!.smallest;
-    expect(again.plan).toEqual({ ...plan, workload: { ...plan.workload, rate, ops } });
-    expect(findingNamed(await simulate(again.plan), shrunk!.targetSignature)).toBeDefined();
+    const { rate, ops } = reloaded.plan.workload;
+    const { plan } = shrunk!.smallestRun;
+    expect(reloaded.plan).toEqual({ ...plan, workload: { ...plan.workload, rate, ops } });
+    expect(findingNamed(await simulate(reloaded.plan), shrunk!.targetSignature)).toBeDefined();
   },
 );
 
 test('shrinking is deterministic', { tags: ['deep'] }, async () => {
-  const once = async () => {
+  const shrinkOnce = async () => {
     const shrunk = await shrinkRun(planOf('plans/bugs/raft-kv/ack-before-commit.yaml', 1), {
       catalogue,
       budget: HOUR,
     });
-    return [shrunk?.smallest.plan, shrunk?.tried, shrunk?.steps];
+    return [shrunk?.smallestRun.plan, shrunk?.attemptCount, shrunk?.steps];
   };
-  expect(await once()).toEqual(await once());
+  expect(await shrinkOnce()).toEqual(await shrinkOnce());
 });
 
 test('a plan that does not fail is not shrunk', async () => {
@@ -78,12 +78,12 @@ test('a plan that does not fail is not shrunk', async () => {
   expect(await shrinkRun(correct, { catalogue, budget: HOUR })).toBeUndefined();
 });
 
-test('a plan that is already minimal is unchanged', { tags: ['deep'] }, async () => {
+test('shrinking leaves a plan that is already minimal unchanged', { tags: ['deep'] }, async () => {
   const first = await shrinkRun(planOf('plans/bugs/raft-kv/ack-before-commit.yaml', 1), {
     catalogue,
     budget: HOUR,
   });
-  const second = await shrinkRun(first!.smallest.plan, { catalogue, budget: HOUR });
-  expect(second!.smallest.plan).toEqual(first!.smallest.plan);
-  expect([second!.steps, second!.minimal]).toEqual([[], true]);
+  const second = await shrinkRun(first!.smallestRun.plan, { catalogue, budget: HOUR });
+  expect(second!.smallestRun.plan).toEqual(first!.smallestRun.plan);
+  expect([second!.steps, second!.isMinimal]).toEqual([[], true]);
 });

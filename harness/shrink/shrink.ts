@@ -27,7 +27,7 @@ export interface ShrinkOptions {
   readonly signal?: AbortSignal;
   readonly onProgress?: (progress: Progress) => void;
   /** Where to keep the folder of the smallest run on processes. */
-  readonly keep?: TrialOptions['keep'];
+  readonly keepFolder?: TrialOptions['keepFolder'];
   /** Gives up if the plan does not show the finding that it expects, instead of shrinking another. */
   readonly isStrict?: boolean;
   /** Defaults to the trial of the plan's host. */
@@ -41,7 +41,7 @@ export interface ShrinkResult extends SearchResult {
   /** The signature of the finding that was to be shrunk. It differs from that of `violation` if the finding changed. */
   readonly targetSignature: string;
   /** Wall time in ms. */
-  readonly elapsed: number;
+  readonly elapsedMs: number;
 }
 
 /** Number of real-time runs in which the original plan may show its violation. */
@@ -58,56 +58,62 @@ export async function shrinkRun(plan: Plan, options: ShrinkOptions): Promise<Shr
   const begin = performance.now();
   const elapsed = (): number => performance.now() - begin;
   const system = systemEntryOf(plan, catalogue);
-  const kept = new KeptRuns(options.keep);
-  const run = (candidate: Plan): Promise<TrialRun> => trial.run(candidate, { signal, ...kept.next() });
+  const keptRuns = new KeptRuns(options.keepFolder);
+  const run = (candidate: Plan): Promise<TrialRun> =>
+    trial.run(candidate, { signal, ...keptRuns.prepareNextRun() });
   let result: FailingRun | undefined;
   try {
     const failing = prepareForShrinking(plan, executionOf(plan).ordersMessages);
-    const [named] = plan.expectedFindings ?? [];
+    const [expectedSignature] = plan.expectedFindings ?? [];
     const tries = {
       times: trial.isDeterministic ? 1 : INITIAL_RUNS,
       signal,
       isStrict: options.isStrict === true,
     };
-    const first = await firstFailure(failing, named, run, tries);
+    const first = await firstFailure(failing, expectedSignature, run, tries);
     if (first === undefined) return undefined;
     const { finding, ...start } = first;
     // In real time, the operation that first observes a wrong order varies from run to run.
-    const shown = (tried: TrialRun): Finding | undefined =>
-      trial.isDeterministic ? findingNamed(tried, signatureOf(finding)) : matchingFinding(tried, finding);
-    kept.keepRun(start);
-    const found = await search(start, (tried) => shown(tried) !== undefined, {
+    const findingIn = (trialRun: TrialRun): Finding | undefined =>
+      trial.isDeterministic
+        ? findingNamed(trialRun, signatureOf(finding))
+        : matchingFinding(trialRun, finding);
+    keptRuns.keepRun(start);
+    const found = await search(start, (trialRun) => findingIn(trialRun) !== undefined, {
       run: async (candidate) =>
         trial.cost === 'thread' || isRunnable(candidate, catalogue) ? run(candidate) : undefined,
       passes: passesFor(system, finding.checker, trial),
       // In real time, a candidate that passed once gets a second run.
-      ...(trial.cost === 'processes' && { stages: trial.isDeterministic ? [0] : [0, 1] }),
+      ...(trial.cost === 'processes' && { retriesPerStage: trial.isDeterministic ? [0] : [0, 1] }),
       hasTimeLeft: () => elapsed() < budget,
       signal,
       onProgress,
-      onFailing: (smaller) => kept.keepRun(smaller),
+      onFailing: (smaller) => keptRuns.keepRun(smaller),
     });
     // A plan that lists thousands of operations may exceed the size limit for plan files. Fall back to the plan with
     // generated operations then.
-    result = stringifyPlan(found.smallest.plan).length > MAX_CHARS ? found.drawn : found.smallest;
-    const sought = named ?? signatureOf(finding);
+    result =
+      stringifyPlan(found.smallestRun.plan).length > MAX_CHARS
+        ? found.smallestGeneratedRun
+        : found.smallestRun;
+    const targetSignature = expectedSignature ?? signatureOf(finding);
     return {
       ...found,
-      smallest: result,
+      smallestRun: result,
       start,
-      violation: shown(result.run) ?? finding,
-      targetSignature: sought,
-      elapsed: elapsed(),
+      violation: findingIn(result.run) ?? finding,
+      targetSignature,
+      elapsedMs: elapsed(),
     };
   } finally {
-    kept.removeAllBut(result);
+    keptRuns.removeAllBut(result);
   }
 }
 
-/** Runs the plan until it shows the finding `named`. Settles for another finding if it never does. */
+/** Runs the plan until it shows the finding `expectedSignature`. Settles for another finding if it never does. */
 async function firstFailure(
-  given: Plan,
-  named: string | undefined,
+  givenPlan: Plan,
+  expectedSignature: string | undefined,
   run: (plan: Plan) => Promise<TrialRun>,
   {
     times,
@@ -115,23 +121,23 @@ async function firstFailure(
     isStrict,
   }: { readonly times: number; readonly signal: AbortSignal; readonly isStrict: boolean },
 ): Promise<(FailingRun & { readonly finding: Finding }) | undefined> {
-  let plan = given;
+  let plan = givenPlan;
   let other: (FailingRun & { readonly finding: Finding }) | undefined;
   for (let left = times; left > 0; left--) {
     const result = await run(plan);
     if (signal.aborted) return undefined;
     const findings = findingsOf(result);
-    const finding = named === undefined ? findings[0] : findingNamed(result, named);
+    const finding = expectedSignature === undefined ? findings[0] : findingNamed(result, expectedSignature);
     if (finding !== undefined)
       return { plan: withExpectedFinding(plan, finding, findings), run: result, finding };
     if (findings[0] === undefined) continue;
-    const [checker = '', kind = ''] = named!.split(/: (.*)/s);
-    const alike = matchingFinding(result, { checker, kind });
-    if (alike !== undefined || (other === undefined && !isStrict))
+    const [checker = '', kind = ''] = expectedSignature!.split(/: (.*)/s);
+    const similarFinding = matchingFinding(result, { checker, kind });
+    if (similarFinding !== undefined || (other === undefined && !isStrict))
       other = {
-        plan: withExpectedFinding(plan, alike ?? findings[0], findings),
+        plan: withExpectedFinding(plan, similarFinding ?? findings[0], findings),
         run: result,
-        finding: alike ?? findings[0],
+        finding: similarFinding ?? findings[0],
       };
     // Another violation may have stopped the run before the finding occurred.
     if (plan.onViolation === 'stop') [plan, left] = [{ ...plan, onViolation: 'continue' }, left + 1];
@@ -140,10 +146,10 @@ async function firstFailure(
 }
 
 /** A bare `expect: invalid` is not met by a crash, so the plan of a crash lists its findings. */
-function withExpectedFinding(plan: Plan, finding: Finding, all: readonly Finding[]): Plan {
+function withExpectedFinding(plan: Plan, finding: Finding, findings: readonly Finding[]): Plan {
   return isExpected(finding, plan)
     ? plan
-    : { ...plan, expectedFindings: [...new Set([finding, ...all].map(signatureOf))] };
+    : { ...plan, expectedFindings: [...new Set([finding, ...findings].map(signatureOf))] };
 }
 
 /**

@@ -39,7 +39,9 @@ test.each([
   ['watch', 'missed event', 'wrong order', false],
 ])(
   'in real time, a %s finding of the kind "%s" is reproduced by one of the kind "%s": %s',
-  (checker, kind, shown, expected) => {
-    expect(matchingFinding(runWithAnomalies(checker, shown), { checker, kind }) !== undefined).toBe(expected);
+  (checker, kind, foundKind, expected) => {
+    expect(matchingFinding(runWithAnomalies(checker, foundKind), { checker, kind }) !== undefined).toBe(
+      expected,
+    );
   },
 );

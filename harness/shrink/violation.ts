@@ -18,20 +18,21 @@ export function findingNamed(run: CheckedRun, signature: string): Finding | unde
 }
 
 /**
- * Returns the finding of a run that corresponds to `sought`, if any. One wrong order of operations can appear as a stale
+ * Returns the finding of a run that corresponds to `targetFinding`, if any. One wrong order of operations can appear as a stale
  * read, a lost write or a failed compare-and-set, depending on which operation observes it first. These correspond to
  * each other, but an equal kind is preferred.
  */
 export function matchingFinding(
   run: CheckedRun,
-  sought: Pick<Finding, 'checker' | 'kind'>,
+  targetFinding: Pick<Finding, 'checker' | 'kind'>,
 ): Finding | undefined {
-  const alike = findingsOf(run).filter(({ checker }) => checker === sought.checker);
+  const checkerFindings = findingsOf(run).filter(({ checker }) => checker === targetFinding.checker);
   const isOrder = ({ kind }: Pick<Finding, 'kind'>): boolean =>
-    sought.checker === 'linearizable' && !VALUE_VIOLATION_PATTERN.test(kind);
+    targetFinding.checker === 'linearizable' && !VALUE_VIOLATION_PATTERN.test(kind);
   return (
-    alike.find((finding) => isListed(finding, new Set([`${sought.checker}: ${sought.kind}`]))) ??
-    (isOrder(sought) ? alike.find(isOrder) : undefined)
+    checkerFindings.find((finding) =>
+      isListed(finding, new Set([`${targetFinding.checker}: ${targetFinding.kind}`])),
+    ) ?? (isOrder(targetFinding) ? checkerFindings.find(isOrder) : undefined)
   );
 }
 

@@ -40,10 +40,10 @@ export async function collectEvidence(
       !members.includes(index) &&
       stepsAt(index).some((step) => !isReadStep(step[0]) && keys.has(keyOf(step))),
   );
-  const wanted = [...members, ...writers.slice(-MAX_OTHER_TRANSACTIONS)];
-  const isWanted = new Set(wanted);
+  const relevantTransactions = [...members, ...writers.slice(-MAX_OTHER_TRANSACTIONS)];
+  const isWanted = new Set(relevantTransactions);
   const records = await readStatements(file, (index) => isWanted.has(index));
-  const transactions = wanted.flatMap((index) =>
+  const transactions = relevantTransactions.flatMap((index) =>
     records
       .filter(({ op, statements }) => op === index && statements.length > 0)
       .map(({ session, statements }) => ({ steps: stepsAt(index), session, statements })),
@@ -74,11 +74,11 @@ function overlappingSqlActions(ops: readonly Op[], from: number, to: number): re
     const { sent = Infinity, answered = 0 } = started.get(process) ?? {};
     const [texts] = Object.values(memberOf(memberOf(value, 'evidence'), 'answers') ?? {});
     if (!Array.isArray(texts) || texts.length === 0 || sent > to || answered < from) return [];
-    const each = (answered - sent) / texts.length;
+    const timePerStatement = (answered - sent) / texts.length;
     const statements = texts.map((text, at) => ({
       text: String(text),
-      sent: sent + at * each,
-      answered: sent + (at + 1) * each,
+      sent: sent + at * timePerStatement,
+      answered: sent + (at + 1) * timePerStatement,
     }));
     return [{ steps: [], session: [], statements }];
   });

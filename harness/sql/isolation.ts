@@ -7,7 +7,7 @@ import type { ScriptStep } from './script.ts';
 
 export interface AnomalyProbe {
   readonly anomaly: string;
-  readonly about: string;
+  readonly description: string;
   /** True for the variant in which the transaction that sees the anomaly also writes. */
   readonly isObserverAlsoWriter?: boolean;
   /**
@@ -34,7 +34,7 @@ const T2_UPDATES_BOTH = [`T2 ${updateSql(1, 102)}`, `T2 ${updateSql(2, 202)}`, '
 export const ANOMALY_PROBES: readonly AnomalyProbe[] = [
   {
     anomaly: 'G0',
-    about: 'write cycle',
+    description: 'write cycle',
     steps: [
       `T1 ${updateSql(1, 101)}`,
       ...T2_UPDATES_BOTH,
@@ -45,12 +45,12 @@ export const ANOMALY_PROBES: readonly AnomalyProbe[] = [
   },
   {
     anomaly: 'G1a',
-    about: 'aborted read',
+    description: 'aborted read',
     steps: [`T1 ${updateSql(1, 101)}`, `T2 ${selectSql(1)} → (101)`, 'T1 rollback', 'T2 commit'],
   },
   {
     anomaly: 'G1b',
-    about: 'intermediate read',
+    description: 'intermediate read',
     steps: [
       `T1 ${updateSql(1, 101)}`,
       `T2 ${selectSql(1)} → (101)`,
@@ -61,7 +61,7 @@ export const ANOMALY_PROBES: readonly AnomalyProbe[] = [
   },
   {
     anomaly: 'G1c',
-    about: 'circular information flow',
+    description: 'circular information flow',
     steps: [
       `T1 ${updateSql(1, 101)}`,
       `T2 ${updateSql(2, 202)}`,
@@ -73,7 +73,7 @@ export const ANOMALY_PROBES: readonly AnomalyProbe[] = [
   },
   {
     anomaly: 'OTV',
-    about: 'observed transaction vanishes',
+    description: 'observed transaction vanishes',
     steps: [
       `T1 ${updateSql(1, 101)}`,
       `T3 ${selectSql(1)} → (101)`,
@@ -85,7 +85,7 @@ export const ANOMALY_PROBES: readonly AnomalyProbe[] = [
   },
   {
     anomaly: 'PMP',
-    about: 'predicate-many-preceders',
+    description: 'predicate-many-preceders',
     steps: [
       `T1 ${SELECT_LARGE} → no rows`,
       `T2 ${insertSql(3)}`,
@@ -96,7 +96,7 @@ export const ANOMALY_PROBES: readonly AnomalyProbe[] = [
   },
   {
     anomaly: 'PMP',
-    about: 'predicate-many-preceders',
+    description: 'predicate-many-preceders',
     isObserverAlsoWriter: true,
     steps: [
       `T1 ${SELECT_LARGE} → no rows`,
@@ -108,7 +108,7 @@ export const ANOMALY_PROBES: readonly AnomalyProbe[] = [
   },
   {
     anomaly: 'P4',
-    about: 'lost update',
+    description: 'lost update',
     steps: [
       `T1 ${selectSql(1)} → (100)`,
       `T2 ${selectSql(1)} → (100)`,
@@ -120,12 +120,12 @@ export const ANOMALY_PROBES: readonly AnomalyProbe[] = [
   },
   {
     anomaly: 'G-single',
-    about: 'read skew',
+    description: 'read skew',
     steps: [`T1 ${selectSql(1)} → (100)`, ...T2_UPDATES_BOTH, `T1 ${selectSql(2)} → (202)`, 'T1 commit'],
   },
   {
     anomaly: 'G-single',
-    about: 'read skew',
+    description: 'read skew',
     isObserverAlsoWriter: true,
     steps: [
       `T1 ${selectSql(1)} → (100)`,
@@ -136,7 +136,7 @@ export const ANOMALY_PROBES: readonly AnomalyProbe[] = [
   },
   {
     anomaly: 'G2-item',
-    about: 'write skew',
+    description: 'write skew',
     steps: [
       `T1 ${selectSql(2)} → (200)`,
       `T2 ${selectSql(1)} → (100)`,
@@ -148,7 +148,7 @@ export const ANOMALY_PROBES: readonly AnomalyProbe[] = [
   },
   {
     anomaly: 'G2',
-    about: 'write skew on a predicate',
+    description: 'write skew on a predicate',
     steps: [
       `T1 ${SELECT_LARGE} → no rows`,
       `T2 ${SELECT_LARGE} → no rows`,
@@ -201,10 +201,10 @@ export async function isolationTable(server: Server, signal: AbortSignal): Promi
 }
 
 /** Returns the step with its actual result as the expected one. */
-export function withResult(played: PlayedStatement<ScriptStep>): ScriptStep {
-  const answer = answerText(played);
-  const expected = played.waited ? `waits${answer === '' ? '' : `, then ${answer}`}` : answer;
-  return { text: played.text, session: played.step.session, expected };
+export function withResult(playedStatement: PlayedStatement<ScriptStep>): ScriptStep {
+  const answer = answerText(playedStatement);
+  const expected = playedStatement.waited ? `waits${answer === '' ? '' : `, then ${answer}`}` : answer;
+  return { text: playedStatement.text, session: playedStatement.step.session, expected };
 }
 
 function scriptOf(
@@ -215,19 +215,19 @@ function scriptOf(
   const begin = [...catalogue.session, ...catalogue.forms.begin[0]!.send.map(textOf)].map((text) =>
     fillPlaceholders(text, { isolation }),
   );
-  const begun = new Set<string>();
+  const begunSessions = new Set<string>();
   const steps = lines.flatMap((line): ScriptStep[] => {
     const [, session = '', text = '', expected] = /^(T\d) (.*?)(?: → (.*))?$/.exec(line)!;
-    const first = begun.has(session) ? [] : begin.map((one) => ({ text: one, session }));
-    begun.add(session);
+    const first = begunSessions.has(session) ? [] : begin.map((one) => ({ text: one, session }));
+    begunSessions.add(session);
     return [...first, { text, session, expected }];
   });
   return [...SETUP_SQL.map((text) => ({ text })), ...steps];
 }
 
 /** Throws if a statement got no response or an error other than a conflict, because the test is then inconclusive. */
-function refuseFailures({ dialect }: Server, played: readonly PlayedStatement<ScriptStep>[]): void {
-  const failed = played.find(
+function refuseFailures({ dialect }: Server, playedStatements: readonly PlayedStatement<ScriptStep>[]): void {
+  const failed = playedStatements.find(
     ({ error, answered }) =>
       answered === undefined || (error !== undefined && !dialect.conflicts.includes(error.split(':')[0]!)),
   );

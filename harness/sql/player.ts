@@ -27,9 +27,9 @@ export interface PlayOptions<Step> {
   /**
    * If this returns true for a completed statement, the statement's session rolls back and skips its remaining steps.
    */
-  readonly shouldAbort?: (played: PlayedStatement<Step>) => boolean;
+  readonly shouldAbort?: (playedStatement: PlayedStatement<Step>) => boolean;
   /** If this returns true for a completed statement, the statement's session is closed. */
-  readonly isFinished?: (played: PlayedStatement<Step>) => boolean;
+  readonly isFinished?: (playedStatement: PlayedStatement<Step>) => boolean;
 }
 
 type MutableStatement<Step> = {
@@ -39,7 +39,7 @@ type MutableStatement<Step> = {
 interface Session<Step> {
   readonly connection: Connection;
   queue: Promise<void>;
-  current: MutableStatement<Step> | undefined;
+  currentStatement: MutableStatement<Step> | undefined;
   hasEnded: boolean;
 }
 
@@ -47,7 +47,7 @@ interface Session<Step> {
 export async function playScript<Step extends ScriptStep>(
   server: Server,
   steps: readonly Step[],
-  { shouldAbort: aborts, isFinished }: PlayOptions<Step> = {},
+  { shouldAbort, isFinished }: PlayOptions<Step> = {},
 ): Promise<readonly PlayedStatement<Step>[]> {
   const { dialect } = server;
   const { scripts } = dialect.catalogue;
@@ -62,13 +62,13 @@ export async function playScript<Step extends ScriptStep>(
     log: MutableStatement<Step>[],
   ): Promise<MutableStatement<Step>> {
     const entry: MutableStatement<Step> = { step, text: step.text, sent: ++clock, waited: false };
-    log.push((session.current = entry));
+    log.push((session.currentStatement = entry));
     try {
       Object.assign(entry, answerOf(await session.connection.query(step.text)), { answered: ++clock });
     } catch (error) {
       if (!session.hasEnded) Object.assign(entry, { error: errorText(error), answered: ++clock });
     }
-    session.current = undefined;
+    session.currentStatement = undefined;
     return entry;
   }
 
@@ -76,7 +76,7 @@ export async function playScript<Step extends ScriptStep>(
     if (session.hasEnded) return;
     const entry = await send(session, step, log);
     if (session.hasEnded) return;
-    if (aborts?.(entry) === true) await send(session, { ...step, text: 'rollback' }, log);
+    if (shouldAbort?.(entry) === true) await send(session, { ...step, text: 'rollback' }, log);
     else if (isFinished?.(entry) !== true) return;
     close(session);
   }
@@ -86,10 +86,10 @@ export async function playScript<Step extends ScriptStep>(
     const deadline = performance.now() + SLOW_STATEMENT_MS;
     const idle = session.queue.then(() => true);
     while ((await withTimeout(scripts.pollInterval, idle)) === undefined) {
-      const { current } = session;
+      const { currentStatement } = session;
       const { count } = await observer.query(session.connection.isWaitingSql).catch(() => ({ count: 0 }));
-      if (current === undefined || current !== session.current) continue;
-      if (count > 0 || performance.now() > deadline) return void (current.waited = true);
+      if (currentStatement === undefined || currentStatement !== session.currentStatement) continue;
+      if (count > 0 || performance.now() > deadline) return void (currentStatement.waited = true);
     }
   }
 
@@ -102,18 +102,18 @@ export async function playScript<Step extends ScriptStep>(
         session = {
           connection: await server.connect(),
           queue: Promise.resolve(),
-          current: undefined,
+          currentStatement: undefined,
           hasEnded: false,
         };
         sessions.set(step.session, session);
         await session.connection.query(scripts.enter);
       }
-      const own = session;
-      own.queue = own.queue.then(() => perform(own, step, entries[at]!));
-      await settle(own);
+      const currentSession = session;
+      currentSession.queue = currentSession.queue.then(() => perform(currentSession, step, entries[at]!));
+      await settle(currentSession);
       // The step may have released locks, and the statements that waited for them come before the next step.
       for (const other of sessions.values())
-        if (other !== own && other.current !== undefined) await settle(other);
+        if (other !== currentSession && other.currentStatement !== undefined) await settle(other);
     }
     // Closing the idle sessions releases their locks.
     const drained = [...sessions.values()].map((session) => session.queue.then(() => close(session)));

@@ -27,7 +27,8 @@ function toyServer(): Server {
       if (verb === 'read') return { count: 1, rows: (lists.get(key) ?? []).map((val) => ({ val })) };
       if (verb === 'drop') lists.clear();
       if (verb === 'append') pending.push([key, value]);
-      if (verb === 'lock' && (holder ??= id) !== id) await new Promise<void>((go) => waiting.set(id, go));
+      if (verb === 'lock' && (holder ??= id) !== id)
+        await new Promise<void>((resume) => waiting.set(id, resume));
       if (verb === 'commit')
         for (const [to, element] of pending) lists.set(to, [...(lists.get(to) ?? []), element]);
       if (verb === 'commit' || verb === 'rollback') end();

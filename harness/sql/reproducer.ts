@@ -90,8 +90,8 @@ export async function findReproducer(
       const all = groups().toReversed();
       for (let from = 0; from < all.length; from += size) {
         const chunk = new Set(all.slice(from, from + size));
-        const fewer = current().filter((step) => !chunk.has(groupOf(step)));
-        if (fewer.length < current().length) await shows(fewer);
+        const remainingSteps = current().filter((step) => !chunk.has(groupOf(step)));
+        if (remainingSteps.length < current().length) await shows(remainingSteps);
       }
     }
   };
@@ -136,10 +136,12 @@ function orderStatements(
     const last = statements.at(-1)!;
     const isOpen = last.commits !== true && last.text !== 'rollback';
     const rollback = { text: 'rollback', sent: last.answered ?? last.sent };
-    const sent = [...statements, ...(isOpen ? [rollback] : [])].map((recorded: SentStatement) => {
+    const sent = [...statements, ...(isOpen ? [rollback] : [])].map((recordedStatement: SentStatement) => {
       const share = order < 2 ? order : random.int(1000) / 1000;
-      const time = recorded.sent + ((recorded.answered ?? recorded.sent) - recorded.sent) * share;
-      return { time, step: { text: recorded.text, session, owner, recorded } };
+      const time =
+        recordedStatement.sent +
+        ((recordedStatement.answered ?? recordedStatement.sent) - recordedStatement.sent) * share;
+      return { time, step: { text: recordedStatement.text, session, owner, recorded: recordedStatement } };
     });
     return [...settings.map((text) => ({ time: sent[0]!.time, step: { text, session, owner } })), ...sent];
   });
@@ -164,30 +166,32 @@ function differsFromRecording({
   return wasChanged !== (count ?? rows!.length) > 0;
 }
 
-function hasCommitted(played: PlayedStatement<ReproducerStep>): boolean {
-  const { step, text, answered } = played;
+function hasCommitted(playedStatement: PlayedStatement<ReproducerStep>): boolean {
+  const { step, text, answered } = playedStatement;
   return (
     step.recorded?.commits === true &&
     text === step.text &&
     answered !== undefined &&
-    !differsFromRecording(played)
+    !differsFromRecording(playedStatement)
   );
 }
 
 /** Builds the history of a script that was played, and returns its proof of the anomaly. */
 function proveAnomaly(
   { transactions, level, anomaly, isOfLists }: AnomalyEvidence,
-  played: readonly PlayedStatement<ReproducerStep>[],
+  playedStatements: readonly PlayedStatement<ReproducerStep>[],
 ) {
-  const isBroken = played.some(
+  const isBroken = playedStatements.some(
     ({ step, error, answered }) =>
       answered === undefined || (step.recorded === undefined && error !== undefined),
   );
   if (isBroken) return undefined;
   const events = transactions.flatMap(({ steps }, process) => {
-    const own = played.filter(({ step }) => step.owner === process && step.recorded !== undefined);
+    const ownStatements = playedStatements.filter(
+      ({ step }) => step.owner === process && step.recorded !== undefined,
+    );
     const results = steps.flatMap(([f, key, value], at): Json[] => {
-      const sent = own.filter(({ step }) => step.recorded!.step === at);
+      const sent = ownStatements.filter(({ step }) => step.recorded!.step === at);
       const rows = sent.findLast((one) => one.rows !== undefined)?.rows ?? [];
       if (sent.length === 0) return [];
       return [
@@ -205,10 +209,10 @@ function proveAnomaly(
       ];
     });
     if (results.length === 0) return [];
-    const type = own.some(hasCommitted) ? 'ok' : 'fail';
+    const type = ownStatements.some(hasCommitted) ? 'ok' : 'fail';
     return [
-      { time: own[0]!.sent, process, type: 'invoke', value: results },
-      { time: own.at(-1)!.answered!, process, type, value: results },
+      { time: ownStatements[0]!.sent, process, type: 'invoke', value: results },
+      { time: ownStatements.at(-1)!.answered!, process, type, value: results },
     ];
   });
   const checker = new Transactions(level);
@@ -222,15 +226,15 @@ function proveAnomaly(
 }
 
 /** Builds the final script, in which each session has the name of its transaction in the proof. */
-function scriptOf(evidence: AnomalyEvidence, played: readonly PlayedStatement<ReproducerStep>[]) {
-  const { transactions, sentences } = proveAnomaly(evidence, played)!;
+function scriptOf(evidence: AnomalyEvidence, playedStatements: readonly PlayedStatement<ReproducerStep>[]) {
+  const { transactions, sentences } = proveAnomaly(evidence, playedStatements)!;
   const owners = [
     ...new Set([
       ...transactions.map(({ process }) => process),
-      ...played.flatMap(({ step }) => step.owner ?? []),
+      ...playedStatements.flatMap(({ step }) => step.owner ?? []),
     ]),
   ];
-  const script = played.map((one) => {
+  const script = playedStatements.map((one) => {
     const { owner } = one.step;
     return owner === undefined
       ? { text: one.text }

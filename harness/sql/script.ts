@@ -94,17 +94,19 @@ export function scriptLines(steps: readonly ScriptStep[]): readonly string[] {
 
 /** Returns the script as a specification for PostgreSQL's `isolationtester`. */
 export function isolationSpec(steps: readonly ScriptStep[]): string {
-  const named = steps.flatMap(({ text, session }, at) =>
+  const namedSteps = steps.flatMap(({ text, session }, at) =>
     session === undefined ? [] : [{ text, session, name: `"s${at}"` }],
   );
   const setup = steps.filter(({ session }) => session === undefined);
-  const sessions = [...new Set(named.map(({ session }) => session))].map((session) => [
+  const sessions = [...new Set(namedSteps.map(({ session }) => session))].map((session) => [
     '',
     `session "${session}"`,
-    ...named.filter((step) => step.session === session).map(({ name, text }) => `step ${name} { ${text}; }`),
+    ...namedSteps
+      .filter((step) => step.session === session)
+      .map(({ name, text }) => `step ${name} { ${text}; }`),
     'teardown { rollback; }',
   ]);
-  const permutation = `permutation ${named.map(({ name }) => name).join(' ')}`;
+  const permutation = `permutation ${namedSteps.map(({ name }) => name).join(' ')}`;
   return [...setup.map(({ text }) => `setup { ${text}; }`), ...sessions.flat(), '', permutation, ''].join(
     '\n',
   );

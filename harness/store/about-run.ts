@@ -40,8 +40,8 @@ export function rejectNewerFormat(folder: string): void {
 export function movedModule(folder: string): string | 'missing' | undefined {
   const module = readRunMetadata(folder)?.module;
   if (module === undefined || moduleExists(resolve(folder, module.fromFolder))) return undefined;
-  const here = resolve(module.fromProject);
-  return moduleExists(here) ? here : 'missing';
+  const localPath = resolve(module.fromProject);
+  return moduleExists(localPath) ? localPath : 'missing';
 }
 
 function moduleExists(path: string): boolean {
@@ -61,10 +61,10 @@ function readRunMetadata(folder: string): RunMetadata | undefined {
  * Parses `run.json` without zod, because every `faultline check` loads this module, and loading zod takes longer than a
  * small check.
  */
-function parseRunMetadata(about: Json): RunMetadata | undefined {
-  const format = memberOf(about, 'format');
+function parseRunMetadata(metadata: Json): RunMetadata | undefined {
+  const format = memberOf(metadata, 'format');
   if (typeof format !== 'number' || !Number.isInteger(format) || format < 1) return undefined;
-  const module = memberOf(about, 'module') ?? null;
+  const module = memberOf(metadata, 'module') ?? null;
   const [fromFolder, fromProject] = [memberOf(module, 'fromFolder'), memberOf(module, 'fromProject')];
   const hasModule = typeof fromFolder === 'string' && typeof fromProject === 'string';
   return { format, module: hasModule ? { fromFolder, fromProject } : undefined };

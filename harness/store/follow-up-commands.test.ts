@@ -19,7 +19,7 @@ function createFinishedRun(name: string, module?: Parameters<typeof metadataText
   const folder = new RunFolder(join(resultsFolder, name));
   mkdirSync(folder.path);
   for (const file of [folder.plan, folder.history, folder.schedule]) writeFileSync(file, '');
-  writeFileSync(folder.about, metadataText('0.1.0', module));
+  writeFileSync(folder.metadata, metadataText('0.1.0', module));
   return folder;
 }
 
@@ -56,9 +56,9 @@ test('replay is not suggested for a run whose system is missing', () => {
 
 test('a run folder of a newer format is rejected with a message, and one without a version is accepted', () => {
   const folder = createFinishedRun('run');
-  writeFileSync(folder.about, '{"format":2}');
+  writeFileSync(folder.metadata, '{"format":2}');
   expect(() => findRunFolder(folder.path)).toThrow(/newer Faultline: its format is 2, and this one reads 1/);
-  rmSync(folder.about);
+  rmSync(folder.metadata);
   expect(findRunFolder(folder.path)?.path).toBe(folder.path);
 });
 

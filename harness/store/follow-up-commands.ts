@@ -27,10 +27,10 @@ export function followUpCommands(run: RunFolder, written: readonly string[]): re
   // The first `replay` names the run's original folder.
   const before = commands.find(({ verb }) => verb === 'replay')?.path;
   // Resolve links, because `latest` soon points elsewhere.
-  const here = relative(process.cwd(), realpathSync(run.path)) || '.';
+  const displayPath = relative(process.cwd(), realpathSync(run.path)) || '.';
   const now = (path: string): string =>
     before !== undefined && (path === before || path.startsWith(`${before}/`))
-      ? here + path.slice(before.length)
+      ? displayPath + path.slice(before.length)
       : path;
   return commands
     .map((command) => ({ ...command, path: now(command.path) }))
@@ -53,10 +53,10 @@ function parse(command: string): Command | undefined {
   // Reject commands with control characters, which could end a terminal's bracketed paste.
   const words = /\p{Cc}/u.test(command) ? undefined : shellWords(command);
   const [program, verb = '', path, ...options] = words ?? [];
-  const known = OPTIONS_BY_VERB.get(verb);
-  if (program !== 'faultline' || known === undefined || path === undefined) return undefined;
+  const allowedOptions = OPTIONS_BY_VERB.get(verb);
+  if (program !== 'faultline' || allowedOptions === undefined || path === undefined) return undefined;
   const areKnown =
-    options.length % 2 === 0 && options.every((word, at) => at % 2 === 1 || known.includes(word));
+    options.length % 2 === 0 && options.every((word, at) => at % 2 === 1 || allowedOptions.includes(word));
   return areKnown ? { verb, path, options } : undefined;
 }
 

@@ -37,8 +37,8 @@ export function locateProject({ path, runFolder, files }: RecordedProject, runFo
   const places = [...around, path, ...ancestorsOf(process.cwd())];
   const counts = places.map((place) => files.filter((file) => existsSync(join(place, file))).length);
   // Another checkout lacks the files that were never committed.
-  const enough = Math.min(Math.floor(files.length / 2) + 1, Math.max(1, ...counts));
-  return places[counts.findIndex((count) => count >= enough)] ?? path;
+  const minMatches = Math.min(Math.floor(files.length / 2) + 1, Math.max(1, ...counts));
+  return places[counts.findIndex((count) => count >= minMatches)] ?? path;
 }
 
 /** Replaces the folder `from` with `to` wherever it is the start of a path in `text`. */

@@ -7,10 +7,10 @@ import { RunFolder } from './run-folder.ts';
 import { followUpCommands } from './follow-up-commands.ts';
 import { runVerdictSchema, type RunVerdict } from './verdict.ts';
 
-export type ReadVerdict =
+export type VerdictOrProblem =
   | { readonly verdict: RunVerdict }
-  /** `problem` is a one-line error message. `missing` means that the run did not finish. */
-  | { readonly problem: string; readonly missing: boolean };
+  /** `problem` is a one-line error message. `isMissing` means that the run did not finish. */
+  | { readonly problem: string; readonly isMissing: boolean };
 
 /** Skips validation of `details`, which can be megabytes and is known to be JSON after `JSON.parse`. */
 const { checks } = runVerdictSchema.shape;
@@ -18,20 +18,20 @@ const readSchema = runVerdictSchema.extend({
   checks: z.array(checks.element.extend({ details: z.unknown() })),
 });
 
-export function readVerdict(file: string): ReadVerdict {
+export function readVerdict(file: string): VerdictOrProblem {
   const unsafe = whyUnsafe(dirname(file), file);
-  if (unsafe !== undefined) return { problem: `${file} ${unsafe}`, missing: false };
+  if (unsafe !== undefined) return { problem: `${file} ${unsafe}`, isMissing: false };
   let text: string;
   try {
     text = readFileSync(file, 'utf8');
   } catch {
-    return { problem: 'holds no finished run: there is no verdict.json', missing: true };
+    return { problem: 'holds no finished run: there is no verdict.json', isMissing: true };
   }
   let json: unknown;
   try {
     json = JSON.parse(text);
   } catch {
-    return { problem: `${file} is not JSON`, missing: false };
+    return { problem: `${file} is not JSON`, isMissing: false };
   }
   const read = readSchema.safeParse(json);
   if (read.success) {
@@ -46,6 +46,6 @@ export function readVerdict(file: string): ReadVerdict {
   const [issue] = read.error.issues;
   return {
     problem: `${file} is not a verdict that this version can read: ${issue?.path.join('.')} ${issue?.message}`,
-    missing: false,
+    isMissing: false,
   };
 }

@@ -17,8 +17,8 @@ import { isAbsolute, relative, sep } from 'node:path';
 
 /** Returns whether `path` is `folder` or below it. Does not resolve links. */
 export function isInside(folder: string, path: string): boolean {
-  const way = relative(folder, path);
-  return way !== '..' && !way.startsWith(`..${sep}`) && !isAbsolute(way);
+  const relativePath = relative(folder, path);
+  return relativePath !== '..' && !relativePath.startsWith(`..${sep}`) && !isAbsolute(relativePath);
 }
 
 /** Returns why `file` must not be read, or undefined if it is missing or a regular file inside `folder`. */

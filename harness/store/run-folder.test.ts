@@ -43,7 +43,7 @@ test("a user's own folder named `latest` is left untouched, and the run continue
   expect(readdirSync(resultsFolder).sort()).toEqual(['latest', 'raft-kv']);
 });
 
-test('a run is found by its folder and by a file in it', () => {
+test('a run folder is found from its own path and from the path of a file in it', () => {
   const folder = createRunFolder(resultsFolder, 'raft-kv', 1, startTime);
   expect(findRunFolder(folder.path)).toBeUndefined();
   writeFileSync(folder.history, '');

@@ -17,7 +17,7 @@ export class RunFolder {
     this.path = resolve(path);
   }
   /** The format version and the location of the system's module. */
-  get about(): string {
+  get metadata(): string {
     return join(this.path, METADATA_FILE);
   }
   get plan(): string {
@@ -25,8 +25,10 @@ export class RunFolder {
   }
   /** `history.jsonl`, or `history.jsonl.gz` if the run was long enough to be compressed. */
   get history(): string {
-    const plain = join(this.path, 'history.jsonl');
-    return !existsSync(plain) && existsSync(`${plain}.gz`) ? `${plain}.gz` : plain;
+    const uncompressedPath = join(this.path, 'history.jsonl');
+    return !existsSync(uncompressedPath) && existsSync(`${uncompressedPath}.gz`)
+      ? `${uncompressedPath}.gz`
+      : uncompressedPath;
   }
   get schedule(): string {
     return join(this.path, 'schedule.json');
@@ -78,7 +80,7 @@ export class RunFolder {
  * existing folder, even for the same plan, seed and second.
  */
 export function createRunFolder(
-  out: string,
+  resultsFolder: string,
   plan: string,
   seed: number,
   start: Date,
@@ -88,7 +90,7 @@ export function createRunFolder(
     .toISOString()
     .replace(/\.\d+Z$/, 'Z')
     .replaceAll(':', '');
-  const parent = resolve(out, plan);
+  const parent = resolve(resultsFolder, plan);
   makeFolder(parent);
   for (let n = 1; ; n++) {
     const path = join(parent, `${stamp}-${seed}${n === 1 ? '' : `-${n}`}`);
@@ -98,16 +100,16 @@ export function createRunFolder(
       if ((error as NodeJS.ErrnoException).code === 'EEXIST' && n < 1000) continue;
       throw error;
     }
-    if (isLatest) updateLatestLink(resolve(out), path);
+    if (isLatest) updateLatestLink(resolve(resultsFolder), path);
     return new RunFolder(path);
   }
 }
 
 /** Points `<out>/latest` at a run. Replaces the link atomically, so that concurrent runs always leave a valid link. */
-export function updateLatestLink(out: string, path: string): void {
-  const link = join(out, 'latest');
-  const draft = join(out, `.latest-${process.pid}-${basename(path)}`);
-  symlinkSync(relative(out, path), draft, 'dir');
+export function updateLatestLink(resultsFolder: string, path: string): void {
+  const link = join(resultsFolder, 'latest');
+  const draft = join(resultsFolder, `.latest-${process.pid}-${basename(path)}`);
+  symlinkSync(relative(resultsFolder, path), draft, 'dir');
   try {
     renameSync(draft, link);
   } catch {
@@ -124,14 +126,14 @@ export function findRunFolder(path: string): RunFolder | undefined {
   for (const candidate of [path, dirname(path)]) {
     const folder = new RunFolder(candidate);
     if (!existsSync(folder.history)) continue;
-    const records = [folder.about, folder.plan, folder.schedule, folder.verdict, folder.shrink];
+    const records = [folder.metadata, folder.plan, folder.schedule, folder.verdict, folder.shrink];
     // A history that the user names may be a pipe or a link, unless it is part of a run.
     const isRun = candidate === path || records.some(existsSync);
     for (const file of isRun ? [folder.history, ...records] : []) {
-      const why = whyUnsafe(folder.path, file);
-      if (why !== undefined)
+      const reason = whyUnsafe(folder.path, file);
+      if (reason !== undefined)
         throw new SetupError(
-          `${join(candidate, basename(file))} ${why}; a run folder must hold the file itself`,
+          `${join(candidate, basename(file))} ${reason}; a run folder must hold the file itself`,
         );
     }
     rejectNewerFormat(folder.path);

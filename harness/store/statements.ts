@@ -51,17 +51,17 @@ export async function readStatements(
   file: string,
   isWanted: (index: number) => boolean,
 ): Promise<readonly OpStatements[]> {
-  const found: OpStatements[] = [];
+  const opStatements: OpStatements[] = [];
   // Loaded on first use, so that `check` starts faster.
   const { createInterface } = process.getBuiltinModule('node:readline');
   for await (const line of createInterface({ input: createReadStream(file) })) {
     const [, op, end] = /^\{"op":(\d+),"end":(\d+),/.exec(line) ?? [];
     if (op === undefined || !(isWanted(Number(op)) || isWanted(Number(end)))) continue;
     try {
-      found.push(recordSchema.parse(JSON.parse(line)) as OpStatements);
+      opStatements.push(recordSchema.parse(JSON.parse(line)) as OpStatements);
     } catch {
       // The last line is incomplete if the run was killed.
     }
   }
-  return found;
+  return opStatements;
 }

@@ -112,10 +112,13 @@ export function functionsByTime({
   functions,
   timeline,
 }: WhyReport): Record<'earlier' | 'later', WhyFunctions['only']> {
-  const only = functions?.only ?? [];
-  const isLater = ({ at = 0 }: (typeof only)[number]): boolean =>
+  const failureOnlyFunctions = functions?.only ?? [];
+  const isLater = ({ at = 0 }: (typeof failureOnlyFunctions)[number]): boolean =>
     at > (timeline?.interval?.to.at ?? Infinity);
-  return { earlier: only.filter((each) => !isLater(each)), later: only.filter(isLater) };
+  return {
+    earlier: failureOnlyFunctions.filter((func) => !isLater(func)),
+    later: failureOnlyFunctions.filter(isLater),
+  };
 }
 
 /** Returns undefined if `why` has not examined the run in `folder`, or if its file is damaged. */

@@ -11,11 +11,11 @@ import type { Trial } from './trial.ts';
  * order of start gets the same values, however the runs overlap.
  */
 export function createCoverageTrialRunner(): Trial['run'] {
-  const reached = new ReachedCode();
+  const reachedCode = new ReachedCode();
   return async (plan, options) => {
-    const coverage = plan.explore?.coverage === false ? undefined : reached.nextCoverageOptions();
+    const coverage = plan.explore?.coverage === false ? undefined : reachedCode.nextCoverageOptions();
     const run = await trialOf(plan).run(plan, { ...options, coverage });
-    if (run.code !== undefined && options?.signal?.aborted !== true) reached.add(run.code);
+    if (run.code !== undefined && options?.signal?.aborted !== true) reachedCode.add(run.code);
     // The file is incomplete, so it would mislead a reader of the folder.
     if (run.recording !== undefined) rmSync(join(run.recording.folder, COVERAGE_FILE), { force: true });
     return run;

@@ -18,38 +18,41 @@ export function recordedTrial(isDeterministic: boolean): Trial {
   return {
     isDeterministic,
     cost: 'processes',
-    run: (plan, { signal = new AbortController().signal, keep, coverage, replaying } = {}) =>
-      keep === undefined
-        ? runInScratch(plan, { signal, coverage, ...replaying })
-        : runAndRecord(plan, { signal, coverage, ...replaying }, keep),
+    run: (plan, { signal = new AbortController().signal, keepFolder, coverage, replaySettings } = {}) =>
+      keepFolder === undefined
+        ? runInScratch(plan, { signal, coverage, ...replaySettings })
+        : runAndRecord(plan, { signal, coverage, ...replaySettings }, keepFolder),
   };
 }
 
 type Options = Pick<RunOptions, 'signal' | 'coverage' | keyof ReplaySettings>;
 
 async function runInScratch(plan: Plan, options: Options): Promise<TrialRun> {
-  const out = mkdtempSync(join(tmpdir(), 'faultline-trial-'));
+  const resultsFolder = mkdtempSync(join(tmpdir(), 'faultline-trial-'));
   try {
     // A program that runs as another user needs permission to reach its data folder.
-    chmodSync(out, 0o711);
-    const { recording: _, ...run } = await runAndRecord(plan, options, { out, reproduce: () => [] });
+    chmodSync(resultsFolder, 0o711);
+    const { recording: _, ...run } = await runAndRecord(plan, options, {
+      resultsFolder,
+      reproduce: () => [],
+    });
     return run;
   } finally {
-    rmSync(out, { recursive: true, force: true });
+    rmSync(resultsFolder, { recursive: true, force: true });
   }
 }
 
 async function runAndRecord(
   plan: Plan,
   options: Options,
-  { out, reproduce, onFolder }: NonNullable<TrialOptions['keep']>,
+  { resultsFolder, reproduce, onFolder }: NonNullable<TrialOptions['keepFolder']>,
 ): Promise<TrialRun> {
   const recording = await runPlan(plan, {
-    out,
+    resultsFolder,
     reproduce,
     ...options,
     isLatest: false,
-    unwinds: false,
+    unwindsStacks: false,
     onEvent: (event) => {
       if (event.kind === 'started') onFolder?.(event.folder);
     },

@@ -24,9 +24,9 @@ export interface TrialOptions {
   readonly isQuick?: boolean;
   /** Records the code that programs execute, if the host can. */
   readonly coverage?: CoverageOptions | undefined;
-  readonly replaying?: ReplaySettings;
+  readonly replaySettings?: ReplaySettings;
   /** Keeps the run folder, if the trial writes one. The caller removes the folder. */
-  readonly keep?: Pick<RunOptions, 'out' | 'reproduce'> & {
+  readonly keepFolder?: Pick<RunOptions, 'resultsFolder' | 'reproduce'> & {
     /** Called with the folder before the run starts. */
     readonly onFolder?: (folder: string) => void;
   };

@@ -7,11 +7,11 @@ export interface KeyHint {
 }
 
 export function keyBar(hints: readonly KeyHint[], width: number): Line {
-  const shown: Span[] = [];
+  const shownSpans: Span[] = [];
   for (const { key, description } of hints) {
-    const next = [span(shown.length === 0 ? ' ' : '  '), span(key, 'bold'), span(` ${description}`)];
-    if (widthOf(shown) + widthOf(next) > width) break;
-    shown.push(...next);
+    const next = [span(shownSpans.length === 0 ? ' ' : '  '), span(key, 'bold'), span(` ${description}`)];
+    if (widthOf(shownSpans) + widthOf(next) > width) break;
+    shownSpans.push(...next);
   }
-  return shown;
+  return shownSpans;
 }

@@ -24,8 +24,8 @@ export class Painter {
   #isActive = false;
   readonly #onExit = (): void => this.leave();
 
-  constructor(out: TerminalOutput) {
-    this.#output = out;
+  constructor(output: TerminalOutput) {
+    this.#output = output;
   }
 
   enter(): void {

@@ -24,7 +24,7 @@ export interface View {
 export class Screen {
   readonly view: View;
   readonly #painter = new Painter(process.stdout);
-  readonly #onBroken: (error: unknown) => void;
+  readonly #onError: (error: unknown) => void;
   readonly #onResize = (): void => {
     this.#painter.clear();
     this.draw();
@@ -33,7 +33,7 @@ export class Screen {
   /** `onBroken` is called if rendering a frame throws. */
   constructor(view: View, onBroken: (error: unknown) => void) {
     this.view = view;
-    this.#onBroken = onBroken;
+    this.#onError = onBroken;
   }
 
   /** Takes over the terminal. `process.stdout` and `process.stdin` must be TTYs. */
@@ -52,7 +52,7 @@ export class Screen {
       const blank = Array.from({ length: Math.max(0, size.rows - lines.length) }, (): Line => []);
       this.#painter.draw([...lines, ...blank].map((line) => toAnsi(fitToWidth(line, size.columns))));
     } catch (error) {
-      this.#onBroken(error);
+      this.#onError(error);
     }
   }
 

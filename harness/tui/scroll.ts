@@ -27,7 +27,7 @@ export function applyScrollKey(
     home: 0,
     end: length,
   };
-  const wanted = to[key];
-  if (wanted === undefined) return undefined;
-  return wanted >= length - height && wanted >= top ? FOLLOW_END : { kind: 'at', top: Math.max(0, wanted) };
+  const target = to[key];
+  if (target === undefined) return undefined;
+  return target >= length - height && target >= top ? FOLLOW_END : { kind: 'at', top: Math.max(0, target) };
 }

@@ -25,19 +25,19 @@ test.each([
   ['日本語', 5, '日本…'],
   ['日本語', 4, '日… '],
   ['anything', 0, ''],
-])('the text "%s" is padded or truncated to %i cells', (given, width, shown) => {
-  expect(plainTextOf(fitToWidth(line(given), width))).toBe(shown);
+])('the text "%s" is padded or truncated to %i cells', (input, width, expected) => {
+  expect(plainTextOf(fitToWidth(line(input), width))).toBe(expected);
 });
 
 test('any text is fitted to exactly the given width, without control characters', () => {
   fc.assert(
     fc.property(fc.array(fc.string({ unit: 'binary' }), { maxLength: 4 }), fc.nat(40), (texts, width) => {
-      const shown = fitToWidth(
+      const fitted = fitToWidth(
         texts.map((one) => span(one)),
         width,
       );
-      expect(widthOf(shown)).toBe(width);
-      expect(plainTextOf(shown)).not.toMatch(/[\p{Cc}\p{Cf}]/u);
+      expect(widthOf(fitted)).toBe(width);
+      expect(plainTextOf(fitted)).not.toMatch(/[\p{Cc}\p{Cf}]/u);
     }),
   );
 });

@@ -55,20 +55,20 @@ export function fitToWidth(line: Line, width: number): Line {
   const missing = width - widthOf(line);
   if (missing === 0) return line;
   if (missing > 0) return [...line, new Span(' '.repeat(missing))];
-  const kept: Span[] = [];
+  const keptSpans: Span[] = [];
   let room = width - 1;
   for (const one of line) {
-    if (one.width <= room) kept.push(one);
+    if (one.width <= room) keptSpans.push(one);
     else {
       const text = fittingPrefix(one.text, room);
-      kept.push(new Span(text, one.style));
-      room -= kept.at(-1)!.width;
+      keptSpans.push(new Span(text, one.style));
+      room -= keptSpans.at(-1)!.width;
       break;
     }
     room -= one.width;
   }
   const end = width > 0 ? [new Span('…', 'dim'), new Span(' '.repeat(Math.max(0, room)))] : [];
-  return [...kept, ...end].filter((one) => one.width > 0);
+  return [...keptSpans, ...end].filter((one) => one.width > 0);
 }
 
 /** Returns left-aligned text of exactly `width` cells. `numberCell` aligns right. */
@@ -123,11 +123,11 @@ const graphemeSegmenter = new Intl.Segmenter();
 /** Returns the longest prefix that fits in `room` cells and has at most `most` graphemes. */
 function fittingPrefix(text: string, room: number, most = Infinity): string {
   if (SINGLE_WIDTH_TEXT.test(text)) return text.slice(0, Math.max(0, Math.min(room, most)));
-  let kept = '';
+  let prefix = '';
   let count = 0;
   for (const { segment } of graphemeSegmenter.segment(text)) {
-    if (++count > most || stringWidth(kept + segment) > room) break;
-    kept += segment;
+    if (++count > most || stringWidth(prefix + segment) > room) break;
+    prefix += segment;
   }
-  return kept;
+  return prefix;
 }

@@ -18,12 +18,12 @@ test('a sparkline of two lines has twice the resolution', () => {
 });
 
 test('adjacent sparkline cells of the same style are merged into one span', () => {
-  const mixed: SparklineColumn[] = [
+  const mixedColumns: SparklineColumn[] = [
     { value: 1, style: 'chart' },
     { value: 1, style: 'shaded' },
     { value: 1, style: 'shaded' },
   ];
-  expect(sparkline(mixed, 1)[0]!.map(({ text, style }) => [text, style])).toEqual([
+  expect(sparkline(mixedColumns, 1)[0]!.map(({ text, style }) => [text, style])).toEqual([
     ['█', 'chart'],
     ['██', 'shaded'],
   ]);

@@ -13,13 +13,13 @@ export interface SparklineColumn {
 export function sparkline(columns: readonly SparklineColumn[], max: number, height = 1): readonly Line[] {
   const levels = columns.map(({ value }) => levelOf(value, max, height * 8));
   return Array.from({ length: height }, (_, row) => {
-    const below = (height - 1 - row) * 8;
+    const levelsBelow = (height - 1 - row) * 8;
     const spans: Span[] = [];
     let [text, style]: [string, Style] = ['', 'plain'];
     for (const [at, column] of columns.entries()) {
       const level = levels[at];
       const isEmpty = level === undefined && row === height - 1;
-      const glyph = isEmpty ? '·' : BAR_CHARACTERS[Math.max(0, Math.min(8, (level ?? 0) - below))]!;
+      const glyph = isEmpty ? '·' : BAR_CHARACTERS[Math.max(0, Math.min(8, (level ?? 0) - levelsBelow))]!;
       if (column.style !== style && text !== '') {
         spans.push(new Span(text, style));
         text = '';

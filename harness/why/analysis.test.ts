@@ -5,19 +5,19 @@ import type { WhyReport } from '../store/why.ts';
 import { analyze } from './analysis.ts';
 import { fewestFactors } from './reducers.ts';
 import { excessFailuresPValue } from './significance.ts';
-import type { Branchable, Factor, Observation, Subject } from './subject.ts';
+import type { BranchableCase, Factor, Observation, Subject } from './subject.ts';
 
-interface Case extends Branchable {
+interface Case extends BranchableCase {
   readonly parts: readonly string[];
 }
 
 interface FailureModel {
   /** The probability of the failure, given the parts that are left and the time until which the recording is kept. */
-  readonly chance: (parts: readonly string[], keptUntil: number) => number;
+  readonly failureProbability: (parts: readonly string[], keptUntil: number) => number;
   readonly parts?: readonly string[];
-  /** The time at which each part first acts. Removing one changes the run from `disturbs` on. */
-  readonly partsAt?: number;
-  readonly disturbs?: number;
+  /** The time at which each part first acts. Removing one changes the run from `divergenceTime` on. */
+  readonly partStartTime?: number;
+  readonly divergenceTime?: number;
   readonly keepsPrefix?: boolean;
   readonly isCheap?: boolean;
   /** Makes runs undecided. */
@@ -30,16 +30,24 @@ interface FailureModel {
 const END_TIME = 1000;
 
 async function analyzeModel(model: FailureModel): Promise<WhyReport> {
-  const { chance, parts = [], partsAt = 0, disturbs = partsAt, keepsPrefix = true, isCheap = true } = model;
-  const recorded: Case = { parts };
+  const {
+    failureProbability,
+    parts = [],
+    partStartTime = 0,
+    divergenceTime = partStartTime,
+    keepsPrefix = true,
+    isCheap = true,
+  } = model;
+  const recordedCase: Case = { parts };
   let now = 0;
   const clock = vi.spyOn(performance, 'now').mockImplementation(() => now);
   onTestFinished(() => clock.mockRestore());
   const observe = (run: Case): Observation => {
-    const changedAt = run.parts.length === parts.length ? END_TIME : disturbs;
+    const changedAt = run.parts.length === parts.length ? END_TIME : divergenceTime;
     const keptUntil = Math.min(run.branches?.[0]?.at ?? END_TIME, changedAt);
     const draw = createRandom(subSeed(1, JSON.stringify(run))).int(1000) / 1000;
-    const outcome = keptUntil >= END_TIME || draw < chance(run.parts, keptUntil) ? 'failed' : 'passed';
+    const outcome =
+      keptUntil >= END_TIME || draw < failureProbability(run.parts, keptUntil) ? 'failed' : 'passed';
     const prefixUntil = (at: number): string =>
       keepsPrefix && at <= keptUntil ? 'recorded' : JSON.stringify(run);
     return {
@@ -53,20 +61,20 @@ async function analyzeModel(model: FailureModel): Promise<WhyReport> {
     kind: 'fault',
     id: name,
     name,
-    at: partsAt,
-    remove: (of) => ({ ...of, parts: of.parts.filter((other) => other !== name) }),
+    at: partStartTime,
+    remove: (baseCase) => ({ ...baseCase, parts: baseCase.parts.filter((other) => other !== name) }),
   }));
   const subject: Subject<Case> = {
     finding: { checker: 'set', kind: 'lost element', summary: '' },
     isDeterministic: true,
     isCheap,
-    recorded,
+    recordedCase,
     end: END_TIME,
     hasStopped: false,
     faultTimes: model.faultTimes ?? [],
     reducers: [(from, attempt) => fewestFactors(from, factors, attempt)],
     settings: [],
-    replay: async () => ({ case: recorded, observation: observe(recorded) }),
+    replay: async () => ({ case: recordedCase, observation: observe(recordedCase) }),
     withoutLaterHolds: (failure) => failure.case,
     run: async (run) => {
       now++;
@@ -91,7 +99,10 @@ test("Fisher's exact test gives the textbook values", () => {
 test.each([true, false])(
   '`why` narrows its interval to the time at which the failure probability jumps (cheap runs: %s)',
   async (isCheap) => {
-    const { timeline } = await analyzeModel({ isCheap, chance: (_, kept) => (kept > 400 ? 1 : 0.05) });
+    const { timeline } = await analyzeModel({
+      isCheap,
+      failureProbability: (_, keptUntil) => (keptUntil > 400 ? 1 : 0.05),
+    });
     const { from, to } = timeline!.interval!;
     expect([from.at <= 400, to.at > 400, to.at - from.at < 10]).toEqual([true, true, true]);
     expect(to.failed).toBe(to.runs);
@@ -104,16 +115,18 @@ test.each([
 ])(
   'with few runs, `why` still finds a narrow interval for a jump in the failure probability %s',
   async (_, faultTimes, runs, width) => {
-    const chance = (_: unknown, kept: number): number => (kept > 400 ? 1 : 0);
-    const { from, to } = (await analyzeModel({ isCheap: false, faultTimes, runs, chance })).timeline!
-      .interval!;
+    const failureProbability = (_: unknown, keptUntil: number): number => (keptUntil > 400 ? 1 : 0);
+    const { from, to } = (await analyzeModel({ isCheap: false, faultTimes, runs, failureProbability }))
+      .timeline!.interval!;
     expect([from.at <= 400, to.at > 400]).toEqual([true, true]);
     expect(to.at - from.at).toBeLessThanOrEqual(width);
   },
 );
 
 test('`why` reports an earlier rise in failure probability separately from the interval in which failure becomes certain', async () => {
-  const { timeline } = await analyzeModel({ chance: (_, kept) => (kept > 700 ? 1 : kept > 200 ? 0.6 : 0) });
+  const { timeline } = await analyzeModel({
+    failureProbability: (_, keptUntil) => (keptUntil > 700 ? 1 : keptUntil > 200 ? 0.6 : 0),
+  });
   const contains = (at: number) => (span: { from: { at: number }; to: { at: number } }) =>
     span.from.at <= at && at < span.to.at;
   expect(timeline!.interval).toSatisfy(contains(700));
@@ -121,21 +134,22 @@ test('`why` reports an earlier rise in failure probability separately from the i
 });
 
 test('`why` reports no interval for a failure that nearly every run has', async () => {
-  expect((await analyzeModel({ chance: () => 0.97 })).timeline!.interval).toBeNull();
+  expect((await analyzeModel({ failureProbability: () => 0.97 })).timeline!.interval).toBeNull();
 });
 
 test('`why` reports no timeline if branched runs do not repeat their prefix', async () => {
   const { timeline, notes } = await analyzeModel({
     keepsPrefix: false,
-    chance: (_, kept) => (kept > 400 ? 1 : 0),
+    failureProbability: (_, keptUntil) => (keptUntil > 400 ? 1 : 0),
   });
   expect(timeline).toBeUndefined();
   expect(notes).toEqual([expect.stringContaining('did not repeat its prefix')]);
 });
 
 test('`why` calls a causal factor necessary only if no run fails without it', async () => {
-  const chance = (parts: readonly string[]): number => (parts.includes('a') && parts.includes('c') ? 0.5 : 0);
-  expect(conclusionsOf(await analyzeModel({ parts: ['a', 'b', 'c'], chance }))).toEqual({
+  const failureProbability = (parts: readonly string[]): number =>
+    parts.includes('a') && parts.includes('c') ? 0.5 : 0;
+  expect(conclusionsOf(await analyzeModel({ parts: ['a', 'b', 'c'], failureProbability }))).toEqual({
     a: 'necessary',
     b: 'unnecessary',
     c: 'necessary',
@@ -144,12 +158,22 @@ test('`why` calls a causal factor necessary only if no run fails without it', as
 
 test('`why` still finds a causal factor necessary if one run of each compared pair is inconclusive', async () => {
   const isUndecided = ({ parts, branches }: Case): boolean => (branches?.[0]?.seed ?? 0) % 2 === parts.length;
-  const why = await analyzeModel({ parts: ['a'], chance: (parts) => parts.length, isUndecided });
-  expect(conclusionsOf(why)).toEqual({ a: 'necessary' });
+  const report = await analyzeModel({
+    parts: ['a'],
+    failureProbability: (parts) => parts.length,
+    isUndecided,
+  });
+  expect(conclusionsOf(report)).toEqual({ a: 'necessary' });
 });
 
 test('`why` leaves a causal factor undecided if removing it only changes the schedule', async () => {
-  const chance = (_: unknown, kept: number): number => (kept > 100 ? 1 : 0);
-  const why = await analyzeModel({ parts: ['a'], partsAt: 500, disturbs: 0, isCheap: false, chance });
-  expect(conclusionsOf(why)).toEqual({ a: 'undecided' });
+  const failureProbability = (_: unknown, keptUntil: number): number => (keptUntil > 100 ? 1 : 0);
+  const report = await analyzeModel({
+    parts: ['a'],
+    partStartTime: 500,
+    divergenceTime: 0,
+    isCheap: false,
+    failureProbability,
+  });
+  expect(conclusionsOf(report)).toEqual({ a: 'undecided' });
 });

@@ -7,11 +7,11 @@ import { spanWithEvents } from './events.ts';
 import { Experiments, type ExperimentOptions } from './experiments.ts';
 import { failingFunctions } from './functions.ts';
 import { necessaryFactors } from './necessity.ts';
-import type { Branchable, Failure, Subject } from './subject.ts';
+import type { BranchableCase, Failure, Subject } from './subject.ts';
 import { TimelineSearch, type Interval } from './timeline.ts';
 
 /** Resolves with undefined if a deterministic run does not replay exactly, because no experiment would then be about it. */
-export async function analyze<Case extends Branchable>(
+export async function analyze<Case extends BranchableCase>(
   subject: Subject<Case>,
   options: ExperimentOptions,
 ): Promise<WhyReport | undefined> {
@@ -77,13 +77,13 @@ export async function analyze<Case extends Branchable>(
     notes: [...experiments.notes],
     runs: experiments.runs,
     undecided: experiments.undecidedCount,
-    elapsedMs: Math.round(experiments.elapsed),
+    elapsedMs: Math.round(experiments.elapsedMs),
     interrupted: options.signal.aborted,
   };
 }
 
 /** Returns the recording's failure, with a shorter load if that fails in the same way. */
-async function replayFailure<Case extends Branchable>(
+async function replayFailure<Case extends BranchableCase>(
   experiments: Experiments<Case>,
 ): Promise<Failure<Case> | undefined> {
   const { subject, signal } = experiments;
@@ -91,7 +91,7 @@ async function replayFailure<Case extends Branchable>(
   const failure =
     (await subject.replay(signal)) ?? (await subject.useOwnVariables().then(() => subject.replay(signal)));
   experiments.runs++;
-  const short = failure && subject.shortened?.();
+  const short = failure && subject.shortenedCase?.();
   const observation = short && (await experiments.run(short.case));
   if (
     observation?.outcome !== 'failed' ||
@@ -104,6 +104,6 @@ async function replayFailure<Case extends Branchable>(
   return { case: short!.case, observation };
 }
 
-function recordedFailure<Case extends Branchable>({ recorded, end }: Subject<Case>): Failure<Case> {
-  return { case: recorded, observation: { outcome: 'failed', end, prefixUntil: () => '', held: [] } };
+function recordedFailure<Case extends BranchableCase>({ recordedCase, end }: Subject<Case>): Failure<Case> {
+  return { case: recordedCase, observation: { outcome: 'failed', end, prefixUntil: () => '', held: [] } };
 }

@@ -16,7 +16,7 @@ import type { WhyEvent } from '../store/why.ts';
 import { holdEvents } from './events.ts';
 import { enteredFunctions } from './functions.ts';
 import { holdReducer, withoutLaterHolds, type HoldListAccessors } from './reducers.ts';
-import type { Branchable, Observation, Subject } from './subject.ts';
+import type { BranchableCase, Observation, Subject } from './subject.ts';
 
 export interface RecordedCommand {
   readonly folder: string;
@@ -25,7 +25,7 @@ export interface RecordedCommand {
   readonly finding: Finding;
 }
 
-export interface CommandCase extends Branchable {
+export interface CommandCase extends BranchableCase {
   readonly holds: HoldOptions | undefined;
 }
 
@@ -36,7 +36,7 @@ const MAX_LOCATED_HOLDS = 5;
 
 const HOLD_LIST_ACCESSORS: HoldListAccessors<CommandCase> = {
   listOf: ({ holds }) => holds?.list,
-  withList: (of, list) => ({ ...of, holds: { list, locates: list.length <= MAX_LOCATED_HOLDS } }),
+  withList: (baseCase, list) => ({ ...baseCase, holds: { list, locates: list.length <= MAX_LOCATED_HOLDS } }),
 };
 
 export function commandOutcome(run: TracedRun, finding: Finding): Observation['outcome'] {
@@ -53,11 +53,11 @@ export function commandSubject({ folder, command, summary, finding }: RecordedCo
     tracedRuns(settings, { parent, cwd, recording: folder, usesOwnVariables });
   let runs = open(false);
   // The recording has no holds if the program noticed them.
-  const recorded: CommandCase = {
+  const recordedCase: CommandCase = {
     holds: summary.holds && holdOptionsOf(settings),
     branches: settings.branches,
   };
-  let held = readHolds(folder)?.held ?? [];
+  let heldThreads = readHolds(folder)?.held ?? [];
 
   function observe(run: TracedRun): Observation {
     const steps = readFileSync(join(run.folder, STEPS_FILE));
@@ -72,7 +72,7 @@ export function commandSubject({ folder, command, summary, finding }: RecordedCo
 
   /** The output has no times, so a run that ends at a time shows what was printed until then. */
   const outputUntil = (timeout: number): Promise<string> =>
-    runs.runWith(argv, seed, recorded.holds, undefined, (run) => readFileSync(run.outputFile, 'utf8'), {
+    runs.runWith(argv, seed, recordedCase.holds, undefined, (run) => readFileSync(run.outputFile, 'utf8'), {
       timeout,
     });
 
@@ -80,20 +80,26 @@ export function commandSubject({ folder, command, summary, finding }: RecordedCo
     finding,
     isDeterministic: true,
     isCheap: summary.steps <= MAX_CHEAP_COMMAND_STEPS,
-    recorded,
+    recordedCase,
     end: summary.virtualMs,
     hasStopped: false,
     faultTimes: [],
     reducers: [holdReducer(HOLD_LIST_ACCESSORS)],
     settings: [],
     replay: (signal) =>
-      runs.runWith(argv, seed, recorded.holds && { ...recorded.holds, locates: true }, signal, (run) => {
-        const observation = observe(run);
-        if (compareRuns(folder, run.folder)?.isExact !== true || observation.outcome !== 'failed')
-          return undefined;
-        ({ held } = observation);
-        return { case: recorded, observation };
-      }),
+      runs.runWith(
+        argv,
+        seed,
+        recordedCase.holds && { ...recordedCase.holds, locates: true },
+        signal,
+        (run) => {
+          const observation = observe(run);
+          if (compareRuns(folder, run.folder)?.isExact !== true || observation.outcome !== 'failed')
+            return undefined;
+          ({ held: heldThreads } = observation);
+          return { case: recordedCase, observation };
+        },
+      ),
     withoutLaterHolds: (failure, at) => withoutLaterHolds(HOLD_LIST_ACCESSORS, failure, at),
     run: ({ holds, branches }, { signal, wantsFunctions }) =>
       runs.runWith(argv, seed, holds, signal, observe, {
@@ -106,7 +112,10 @@ export function commandSubject({ folder, command, summary, finding }: RecordedCo
         .slice(before.lastIndexOf('\n') + 1)
         .split('\n')
         .filter((text) => text !== '');
-      return [...holdEvents(held, 0, to), ...lines.map((text): WhyEvent => ({ at: to, kind: 'log', text }))];
+      return [
+        ...holdEvents(heldThreads, 0, to),
+        ...lines.map((text): WhyEvent => ({ at: to, kind: 'log', text })),
+      ];
     },
     async useOwnVariables() {
       await runs.close();

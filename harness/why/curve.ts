@@ -6,24 +6,24 @@ import { withBranch } from '../../nemesis/branching.ts';
 import type { WhyPoint } from '../store/why.ts';
 import type { Experiments } from './experiments.ts';
 import { addToTally, NO_RUNS } from './significance.ts';
-import type { Branchable, Failure } from './subject.ts';
+import type { BranchableCase, Failure } from './subject.ts';
 
 /** A point is given up when so many more of its runs decided nothing than did. */
-const MAX_UNDECIDED = 4;
+const MAX_EXCESS_UNDECIDED_RUNS = 4;
 
 export class DivergedError extends Error {}
 
-export class FailureCurve<Case extends Branchable> {
+export class FailureCurve<Case extends BranchableCase> {
   /** Later failures count as passes. */
   failureCutoffTime = Infinity;
   readonly #experiments: Experiments<Case>;
-  readonly #original: Failure<Case>;
+  readonly #originalFailure: Failure<Case>;
   /** For each run of a point, the time of its failure or Infinity. */
   readonly #failures = new Map<number, number[]>();
   readonly #undecidedCounts = new Map<number, number>();
 
   constructor(experiments: Experiments<Case>, original: Failure<Case>) {
-    [this.#experiments, this.#original] = [experiments, original];
+    [this.#experiments, this.#originalFailure] = [experiments, original];
   }
 
   /** The points with runs, in order of time. */
@@ -40,13 +40,13 @@ export class FailureCurve<Case extends Branchable> {
   }
 
   hasTooManyUndecided(at: number): boolean {
-    return (this.#undecidedCounts.get(at) ?? 0) >= MAX_UNDECIDED + 2 * this.pointAt(at).runs;
+    return (this.#undecidedCounts.get(at) ?? 0) >= MAX_EXCESS_UNDECIDED_RUNS + 2 * this.pointAt(at).runs;
   }
 
   /** Adds runs to a point until it has `runs`, or `isEnough`. Throws `DivergedError` if a run does not keep the prefix. */
   async sample(at: number, runs: number, isEnough?: (point: WhyPoint) => boolean): Promise<WhyPoint> {
     const experiments = this.#experiments;
-    const kept = experiments.subject.withoutLaterHolds(this.#original, at);
+    const kept = experiments.subject.withoutLaterHolds(this.#originalFailure, at);
     const wantsMore = (point: WhyPoint): boolean => point.runs < runs && isEnough?.(point) !== true;
     while (wantsMore(this.pointAt(at)) && !experiments.shouldStop && !this.hasTooManyUndecided(at)) {
       const run = await experiments.run(withBranch(kept, { at, seed: experiments.newSeed(), faults: false }));
@@ -54,7 +54,8 @@ export class FailureCurve<Case extends Branchable> {
         this.#undecidedCounts.set(at, (this.#undecidedCounts.get(at) ?? 0) + 1);
         continue;
       }
-      if (run.prefixUntil(at) !== this.#original.observation.prefixUntil(at)) throw new DivergedError();
+      if (run.prefixUntil(at) !== this.#originalFailure.observation.prefixUntil(at))
+        throw new DivergedError();
       this.#failures.set(at, [
         ...(this.#failures.get(at) ?? []),
         run.outcome === 'failed' ? run.end : Infinity,

@@ -64,21 +64,25 @@ function eventOf(op: Op): Pick<WhyEvent, 'kind' | 'text'> | undefined {
   return text === undefined ? undefined : { kind: 'fault', text };
 }
 
-export function holdEvents(held: readonly HeldThread[], from: number, to: number): readonly WhyEvent[] {
-  return held
+export function holdEvents(
+  heldThreads: readonly HeldThread[],
+  from: number,
+  to: number,
+): readonly WhyEvent[] {
+  return heldThreads
     .filter(({ time }) => time >= from && time <= to)
     .map((one) => ({ at: one.time, kind: 'hold', text: holdText(one) }));
 }
 
 /** `events` are in order of time, and may begin before `from`. */
 export function spanWithEvents(events: readonly WhyEvent[], from: number): WhySpan {
-  const within = events.filter(({ at }) => at >= from);
-  const kept = lastEventsByKind(within, MAX_EVENTS);
+  const eventsInSpan = events.filter(({ at }) => at >= from);
+  const keptEvents = lastEventsByKind(eventsInSpan, MAX_EVENTS);
   const preceding = lastEventsByKind(
     events.filter(({ at }) => at < from),
     MAX_PRECEDING_EVENTS,
   );
-  return { events: kept, omitted: within.length - kept.length, preceding };
+  return { events: keptEvents, omitted: eventsInSpan.length - keptEvents.length, preceding };
 }
 
 function lastEventsByKind(

@@ -1,6 +1,6 @@
 /** Runs the cases of one analysis. It counts them, gives each a new seed, and keeps each phase to its share of the time. */
 import { setImmediate } from 'node:timers/promises';
-import type { Branchable, Observation, Subject } from './subject.ts';
+import type { BranchableCase, Observation, Subject } from './subject.ts';
 
 export interface Progress {
   readonly phase: string;
@@ -14,7 +14,7 @@ export interface ExperimentOptions {
   readonly onProgress?: ((progress: Progress) => void) | undefined;
 }
 
-export class Experiments<Case extends Branchable> {
+export class Experiments<Case extends BranchableCase> {
   readonly subject: Subject<Case>;
   readonly signal: AbortSignal;
   readonly notes = new Set<string>();
@@ -33,30 +33,30 @@ export class Experiments<Case extends Branchable> {
     this.#deadline = this.#limit = options.budget;
   }
 
-  get elapsed(): number {
+  get elapsedMs(): number {
     return performance.now() - this.#start;
   }
 
   get shouldStop(): boolean {
-    return this.signal.aborted || this.elapsed >= this.#deadline;
+    return this.signal.aborted || this.elapsedMs >= this.#deadline;
   }
 
   /** About how many more runs the phase has time for. */
   get runsLeft(): number {
-    return ((this.#deadline - this.elapsed) * Math.max(1, this.runs)) / this.elapsed;
+    return ((this.#deadline - this.elapsedMs) * Math.max(1, this.runs)) / this.elapsedMs;
   }
 
   /** Starts a phase that may use `share` of the remaining time. */
   begin(phase: string, share: number): void {
     this.#phase = phase;
-    this.#deadline = this.elapsed + (this.#limit - this.elapsed) * share;
+    this.#deadline = this.elapsedMs + (this.#limit - this.elapsedMs) * share;
     this.#options.onProgress?.({ phase, runs: this.runs });
   }
 
   /** Runs several phases that together may use `share` of the remaining time. */
   async withTimeShare<Result>(share: number, phases: () => Promise<Result>): Promise<Result> {
     const limit = this.#limit;
-    this.#limit = this.elapsed + (limit - this.elapsed) * share;
+    this.#limit = this.elapsedMs + (limit - this.elapsedMs) * share;
     return phases().finally(() => (this.#limit = limit));
   }
 

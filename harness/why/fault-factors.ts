@@ -74,7 +74,7 @@ export function faultReducer(
       kind: 'fault',
       id: idOf(entry),
       name: describeNemesis(entry),
-      remove: (of) => ({ ...of, nemesis: of.nemesis.filter((other) => other !== entry) }),
+      remove: (basePlan) => ({ ...basePlan, nemesis: basePlan.nemesis.filter((other) => other !== entry) }),
     }));
     return fewestFactors(from, lanes, attempt);
   };
@@ -82,13 +82,16 @@ export function faultReducer(
 
 function listedFactor(fault: Fault, at: number | undefined): Factor<Plan> {
   const { effect, until } = fault;
-  const when = at === undefined ? 'that never started' : `at ${formatRunTime(at)}`;
+  const timeText = at === undefined ? 'that never started' : `at ${formatRunTime(at)}`;
   return {
     kind: 'fault',
     id: idOf(effect),
-    name: `${effect.fault} ${effect.about} ${when}${until > fault.at ? ` for ${milliseconds(until - fault.at)}` : ''}`,
+    name: `${effect.fault} ${effect.about} ${timeText}${until > fault.at ? ` for ${milliseconds(until - fault.at)}` : ''}`,
     ...(at !== undefined && { at: Math.floor(at * 1000) / 1000 }),
-    remove: (of) => ({ ...of, schedule: of.schedule?.filter((other) => other !== fault) ?? [] }),
+    remove: (basePlan) => ({
+      ...basePlan,
+      schedule: basePlan.schedule?.filter((other) => other !== fault) ?? [],
+    }),
   };
 }
 

@@ -4,26 +4,26 @@ import { withBranch } from '../../nemesis/branching.ts';
 import type { RunCoverage } from '../hosts/lockstep/coverage/run-coverage.ts';
 import type { WhyFunctions } from '../store/why.ts';
 import type { Experiments } from './experiments.ts';
-import type { Branchable, EnteredFunction, Failure } from './subject.ts';
+import type { BranchableCase, EnteredFunction, Failure } from './subject.ts';
 
 const NEARBY_RUN_COUNTS = { cheap: 20, costly: 6 } as const;
 const ATTEMPTS_PER_NEIGHBOUR = 4;
 
 /** A neighbour keeps the run until `from` or less. Resolves with undefined if none passed. */
-export async function failingFunctions<Case extends Branchable>(
+export async function failingFunctions<Case extends BranchableCase>(
   experiments: Experiments<Case>,
   original: Failure<Case>,
   from: number,
 ): Promise<WhyFunctions | undefined> {
   const { subject } = experiments;
-  const wanted = subject.isCheap ? NEARBY_RUN_COUNTS.cheap : NEARBY_RUN_COUNTS.costly;
+  const runCount = subject.isCheap ? NEARBY_RUN_COUNTS.cheap : NEARBY_RUN_COUNTS.costly;
   const failing = experiments.shouldStop ? undefined : await experiments.run(original.case, true);
   if (failing?.outcome !== 'failed' || failing.functions === undefined) return undefined;
   const keyOf = ({ file, name }: EnteredFunction): string => `${file} ${name}`;
-  let [only, neighbours] = [failing.functions, 0];
+  let [failureOnlyFunctions, neighbours] = [failing.functions, 0];
   for (
     let nth = 0;
-    nth < wanted * ATTEMPTS_PER_NEIGHBOUR && neighbours < wanted && !experiments.shouldStop;
+    nth < runCount * ATTEMPTS_PER_NEIGHBOUR && neighbours < runCount && !experiments.shouldStop;
     nth++
   ) {
     // Most neighbours have faults too, so that the code which handles any fault does not stand out.
@@ -32,16 +32,16 @@ export async function failingFunctions<Case extends Branchable>(
     const run = await experiments.run(withBranch(subject.withoutLaterHolds(original, at), branch), true);
     if (run?.outcome !== 'passed' || run.functions === undefined) continue;
     const entered = new Set(run.functions.map(keyOf));
-    only = only.filter((each) => !entered.has(keyOf(each)));
+    failureOnlyFunctions = failureOnlyFunctions.filter((func) => !entered.has(keyOf(func)));
     neighbours++;
   }
-  return neighbours === 0 ? undefined : { neighbours, only: [...only] };
+  return neighbours === 0 ? undefined : { neighbours, only: [...failureOnlyFunctions] };
 }
 
 /** Returns the functions of traced programs: their own first, and then in order of time. */
 export function enteredFunctions(coverage: RunCoverage | undefined): readonly EnteredFunction[] | undefined {
   return coverage
-    ?.flatMap(({ path, functions }) => functions.map((each) => ({ ...each, file: basename(path) })))
+    ?.flatMap(({ path, functions }) => functions.map((func) => ({ ...func, file: basename(path) })))
     .sort((a, b) => Number(b.isOwn) - Number(a.isOwn) || a.time - b.time)
     .map(({ name, address, file, time, node }) => ({
       name: name ?? `0x${address.toString(16)}`,

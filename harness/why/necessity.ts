@@ -7,7 +7,7 @@ import { withBranch } from '../../nemesis/branching.ts';
 import type { Tally, WhyFactor } from '../store/why.ts';
 import type { Experiments } from './experiments.ts';
 import { addToTally, failsMoreOften, NO_RUNS } from './significance.ts';
-import type { Attempt, Branchable, Factor, Failure, Observation } from './subject.ts';
+import type { Attempt, BranchableCase, Factor, Failure, Observation } from './subject.ts';
 
 /** The runs of a candidate in a reduction, the failures on which "necessary" should rest, and the most pairs of a test. */
 const RUN_COUNTS = {
@@ -30,28 +30,32 @@ interface FactorTest<Case> {
   without: Tally;
 }
 
-export async function necessaryFactors<Case extends Branchable>(
+export async function necessaryFactors<Case extends BranchableCase>(
   experiments: Experiments<Case>,
   original: Failure<Case>,
 ): Promise<WhyFactor[]> {
   const { reducers, settings, isDeterministic } = experiments.subject;
   const results: WhyFactor[] = [];
-  const tested: Factor<Case>[] = [];
+  const testedFactors: Factor<Case>[] = [];
   let failure = original;
   experiments.begin('removing what the failure does not need', 0.6);
   for (const reduce of reducers) {
-    const { kept, removed, failure: reduced } = await reduce(failure, createAttempt(experiments));
+    const {
+      keptFactors,
+      removedFactors,
+      failure: reduced,
+    } = await reduce(failure, createAttempt(experiments));
     failure = reduced;
-    results.push(...removed.map((factor) => factorResult(factor, NO_RUNS, SINGLE_FAILURE_TALLY)));
-    if (kept.length <= MAX_TESTED_FACTORS) tested.push(...kept);
-    else results.push(...kept.map((factor) => factorResult(factor, NO_RUNS, NO_RUNS)));
+    results.push(...removedFactors.map((factor) => factorResult(factor, NO_RUNS, SINGLE_FAILURE_TALLY)));
+    if (keptFactors.length <= MAX_TESTED_FACTORS) testedFactors.push(...keptFactors);
+    else results.push(...keptFactors.map((factor) => factorResult(factor, NO_RUNS, NO_RUNS)));
   }
   const testOf = (factor: Factor<Case>, context: Case): FactorTest<Case> => {
     const { at = 0 } = factor;
     const times = isDeterministic ? [...new Set([at, Math.max(0, at - TRIGGER_LEAD_TIME_MS), 0])] : [0];
     return { factor, context, times, pairs: 0, with: NO_RUNS, without: NO_RUNS };
   };
-  const remaining = tested.map((factor) => testOf(factor, failure.case));
+  const remaining = testedFactors.map((factor) => testOf(factor, failure.case));
   // A setting changes the run from its start, so listed faults would no longer meet the same roles.
   const ofSettings = settings.map((factor) => testOf(factor, isDeterministic ? original.case : failure.case));
   experiments.begin('testing what remains', isDeterministic && settings.length > 0 ? 0.7 : 1);
@@ -65,22 +69,22 @@ export async function necessaryFactors<Case extends Branchable>(
   ];
 }
 
-function createAttempt<Case extends Branchable>(experiments: Experiments<Case>): Attempt<Case> {
+function createAttempt<Case extends BranchableCase>(experiments: Experiments<Case>): Attempt<Case> {
   const { isCheap, isDeterministic } = experiments.subject;
   const tries = isDeterministic ? (isCheap ? RUN_COUNTS.cheap : RUN_COUNTS.costly).tries : 1;
-  return async (candidate, since) => {
-    for (let nth = 0; nth < (since === undefined ? 1 : tries) && !experiments.shouldStop; nth++) {
-      const tried =
-        nth === 0 ? candidate : withBranch(candidate, { at: since!, seed: experiments.newSeed() });
-      const observation = await experiments.run(tried);
-      if (observation?.outcome === 'failed') return { case: tried, observation };
+  return async (candidate, branchTime) => {
+    for (let nth = 0; nth < (branchTime === undefined ? 1 : tries) && !experiments.shouldStop; nth++) {
+      const triedCase =
+        nth === 0 ? candidate : withBranch(candidate, { at: branchTime!, seed: experiments.newSeed() });
+      const observation = await experiments.run(triedCase);
+      if (observation?.outcome === 'failed') return { case: triedCase, observation };
     }
     return undefined;
   };
 }
 
 /** Gives each open test one pair of runs in turn. Tests of one context that branch at the same time share a run. */
-async function runTests<Case extends Branchable>(
+async function runTests<Case extends BranchableCase>(
   experiments: Experiments<Case>,
   tests: readonly FactorTest<Case>[],
 ): Promise<void> {
@@ -95,10 +99,10 @@ async function runTests<Case extends Branchable>(
     for (const test of tests.filter(isOpen)) {
       if (experiments.shouldStop) return;
       const branch = { at: test.times[0]!, seed };
-      const without = await experiments.run(withBranch(test.factor.remove(test.context), branch));
-      if (without?.outcome !== 'failed' && !shared.has(branch.at))
+      const runWithoutFactor = await experiments.run(withBranch(test.factor.remove(test.context), branch));
+      if (runWithoutFactor?.outcome !== 'failed' && !shared.has(branch.at))
         shared.set(branch.at, await experiments.run(withBranch(test.context, branch)));
-      addPair(test, shared.get(branch.at), without);
+      addPair(test, shared.get(branch.at), runWithoutFactor);
     }
   }
 }

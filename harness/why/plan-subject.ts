@@ -44,7 +44,7 @@ export interface RecordedPlan {
 const MIN_POST_FAILURE_MS = 3000;
 /** How far before a span its preceding events are looked for, in ms. */
 const LOOK_BACK_MS = 200;
-const NOT_RUN: Observation = { outcome: 'undecided', end: 0, prefixUntil: () => '', held: [] };
+const NOT_RUN_OBSERVATION: Observation = { outcome: 'undecided', end: 0, prefixUntil: () => '', held: [] };
 
 const HOLD_LIST_ACCESSORS: HoldListAccessors<Plan> = {
   listOf: ({ holds }) => (typeof holds === 'object' ? holds.list : undefined),
@@ -61,9 +61,9 @@ export async function planSubject(recorded: RecordedPlan): Promise<Subject<Plan>
   const history = [...readHistory(folder.history)];
   const end = endTimeOf(history);
   const hasStopped = !isComplete(history);
-  const out = mkdtempSync(join(tmpdir(), 'faultline-why-'));
+  const resultsFolder = mkdtempSync(join(tmpdir(), 'faultline-why-'));
   // A program that runs as another user needs permission to reach its data folder.
-  chmodSync(out, 0o711);
+  chmodSync(resultsFolder, 0o711);
   const releaseTracers = keepTracers();
   let usesOwnVariables = false;
 
@@ -79,8 +79,8 @@ export async function planSubject(recorded: RecordedPlan): Promise<Subject<Plan>
       const result = await trial.run(candidate, {
         signal,
         coverage: wantsFunctions ? { level: 'functions' } : undefined,
-        replaying: isDeterministic ? { recording: folder.path, usesOwnVariables } : {},
-        keep: { out, reproduce: () => [], onFolder: (path) => void (scratch = path) },
+        replaySettings: isDeterministic ? { recording: folder.path, usesOwnVariables } : {},
+        keepFolder: { resultsFolder, reproduce: () => [], onFolder: (path) => void (scratch = path) },
       });
       return {
         ...observeRun(result, finding, readStepLog(scratch!)),
@@ -96,14 +96,14 @@ export async function planSubject(recorded: RecordedPlan): Promise<Subject<Plan>
     run(candidate, request).catch((error: unknown) => {
       const isRejected = userErrorText(error) !== undefined || (error as Error).name === 'SetupError';
       if (!isRejected) throw error;
-      return NOT_RUN;
+      return NOT_RUN_OBSERVATION;
     });
 
   return {
     finding,
     isDeterministic,
     isCheap: trial.cost === 'thread',
-    recorded: plan,
+    recordedCase: plan,
     end,
     hasStopped,
     faultTimes: startedFaults(history).map(({ at }) => at),
@@ -121,7 +121,7 @@ export async function planSubject(recorded: RecordedPlan): Promise<Subject<Plan>
         observation.prefixUntil(Infinity) === prefixFingerprint(history, readStepLog(folder.path), Infinity);
       return isSame && observation.outcome === 'failed' ? { case: plan, observation } : undefined;
     },
-    shortened() {
+    shortenedCase() {
       const time = Math.ceil(end + Math.max(MIN_POST_FAILURE_MS, end / 2));
       const isListed = plan.schedule !== undefined || plan.workload.operations !== undefined;
       return hasStopped && !isListed && time < plan.time * 0.75
@@ -143,7 +143,7 @@ export async function planSubject(recorded: RecordedPlan): Promise<Subject<Plan>
     useOwnVariables: async () => void (usesOwnVariables = true),
     async close() {
       await releaseTracers();
-      rmSync(out, { recursive: true, force: true, maxRetries: 3 });
+      rmSync(resultsFolder, { recursive: true, force: true, maxRetries: 3 });
     },
   };
 }

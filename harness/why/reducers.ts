@@ -13,14 +13,18 @@ export async function fewestFactors<Case>(
   attempt: Attempt<Case>,
 ): Promise<Reduction<Case>> {
   let [failure, present] = [from, factors];
-  await ddmin(factors, async (kept) => {
-    const dropped = present.filter((factor) => !kept.includes(factor));
+  await ddmin(factors, async (keptFactors) => {
+    const dropped = present.filter((factor) => !keptFactors.includes(factor));
     const candidate = dropped.reduce((rest, factor) => factor.remove(rest), failure.case);
     const smaller = await attempt(candidate, Math.min(...dropped.map(({ at = 0 }) => at)));
-    if (smaller !== undefined) [failure, present] = [smaller, kept];
+    if (smaller !== undefined) [failure, present] = [smaller, keptFactors];
     return smaller !== undefined;
   });
-  return { failure, kept: present, removed: factors.filter((factor) => !present.includes(factor)) };
+  return {
+    failure,
+    keptFactors: present,
+    removedFactors: factors.filter((factor) => !present.includes(factor)),
+  };
 }
 
 export interface HoldListAccessors<Case> {
@@ -39,10 +43,10 @@ export function withoutLaterHolds<Case>(
   at: number,
 ): Case {
   const earlier = failure.observation.held.filter(({ time }) => time < at);
-  const kept = access
+  const keptHolds = access
     .listOf(failure.case)
-    ?.filter((hold) => earlier.some((held) => isSameHold(held.hold, hold)));
-  return kept === undefined ? failure.case : access.withList(failure.case, kept);
+    ?.filter((hold) => earlier.some((heldThread) => isSameHold(heldThread.hold, hold)));
+  return keptHolds === undefined ? failure.case : access.withList(failure.case, keptHolds);
 }
 
 /** Tries the run without holds, and otherwise finds the few that it needs. If that fails, all holds are one factor. */
@@ -51,15 +55,15 @@ export function holdReducer<Case>(access: HoldListAccessors<Case>): Reducer<Case
     observation.held.map(({ hold }) => hold);
   return async (from, attempt) => {
     const holds = holdsOf(from);
-    if (holds.length === 0) return { failure: from, kept: [], removed: [] };
+    if (holds.length === 0) return { failure: from, keptFactors: [], removedFactors: [] };
     const all: Factor<Case> = {
       kind: 'hold',
       id: 'hold: any',
       name: `holding threads (${plural(holds.length, 'hold')})`,
-      remove: (of) => access.withList(of, []),
+      remove: (baseCase) => access.withList(baseCase, []),
     };
     const unheld = await attempt(all.remove(from.case), 0);
-    if (unheld !== undefined) return { failure: unheld, kept: [], removed: [all] };
+    if (unheld !== undefined) return { failure: unheld, keptFactors: [], removedFactors: [all] };
     let best = from;
     await fewestHolds(holds, async (list) => {
       const failure = await attempt(access.withList(from.case, list));
@@ -67,20 +71,25 @@ export function holdReducer<Case>(access: HoldListAccessors<Case>): Reducer<Case
       return failure && holdsOf(failure);
     });
     const { held } = best.observation;
-    if (best === from || held.length > MAX_NAMED_HOLDS) return { failure: from, kept: [all], removed: [] };
+    if (best === from || held.length > MAX_NAMED_HOLDS)
+      return { failure: from, keptFactors: [all], removedFactors: [] };
     const failure = { ...best, case: access.withList(best.case, holdsOf(best)) };
-    const kept = held.map((one): Factor<Case> => ({
+    const keptFactors = held.map((one): Factor<Case> => ({
       kind: 'hold',
       id: `hold: ${formatHoldLocation(one)}`,
       name: holdText(one),
       // The thread is already at the instruction when the clock shows the time of the hold.
       at: Math.floor(one.time * 1000) / 1000,
-      remove: (of) =>
-        access.withList(of, access.listOf(of)?.filter((hold) => !isSameHold(hold, one.hold)) ?? []),
+      remove: (baseCase) =>
+        access.withList(
+          baseCase,
+          access.listOf(baseCase)?.filter((hold) => !isSameHold(hold, one.hold)) ?? [],
+        ),
     }));
     const others = holds.length - held.length;
-    const removed = others > 0 ? [{ ...all, id: 'hold: others', name: plural(others, 'other hold') }] : [];
-    return { failure, kept, removed };
+    const removedFactors =
+      others > 0 ? [{ ...all, id: 'hold: others', name: plural(others, 'other hold') }] : [];
+    return { failure, keptFactors, removedFactors };
   };
 }
 

@@ -23,11 +23,11 @@ export async function withFunctions<Result>(
     await session.post('Profiler.startPreciseCoverage', { callCount: true });
     const result = await work();
     const { result: scripts } = await session.post('Profiler.takePreciseCoverage');
-    const own = isSystemPath(system) ? sourceFiles([system]) : undefined;
+    const userFiles = isSystemPath(system) ? sourceFiles([system]) : undefined;
     const functions = scripts.flatMap(({ url, functions: all }) => {
       const path = url.startsWith('file:') ? fileURLToPath(url) : url;
-      if (own === undefined ? !path.startsWith('/') : !own.includes(path)) return [];
-      const place = own === undefined ? builtInFunctionLocator(path) : userFunctionLocator(path);
+      if (userFiles === undefined ? !path.startsWith('/') : !userFiles.includes(path)) return [];
+      const place = userFiles === undefined ? builtInFunctionLocator(path) : userFunctionLocator(path);
       return all.flatMap(({ functionName, ranges: [range] }) =>
         range === undefined || range.count === 0 ? [] : (place(functionName, range.startOffset) ?? []),
       );

@@ -25,20 +25,25 @@ export function statementReducers(system: SystemTraits, plan: Plan): readonly Re
   );
   const isMaintenance = (fault: { readonly fault: string; readonly run?: string }): boolean =>
     fault.run === 'maintain';
-  const without = (of: Plan, name: string): Plan => {
-    const { options } = of.system;
+  const withoutStatement = (basePlan: Plan, name: string): Plan => {
+    const { options } = basePlan.system;
     const isOriginal = STATEMENT_OPTIONS.every((option) => options[option] === plan.system.options[option]);
     const names = (isOriginal ? used : parseStatementNames(String(options['statements']))).filter(
       (other) => other !== name,
     );
     const statements = names.length === 0 ? 'basic' : names.join(', ');
-    const changed = { ...of, system: { ...of.system, options: { ...options, statements, subset: 0 } } };
+    const changed = {
+      ...basePlan,
+      system: { ...basePlan.system, options: { ...options, statements, subset: 0 } },
+    };
     // If no maintenance action is named, `maintain` would run all of them.
     if (names.some((other) => maintenance.includes(other))) return changed;
     return {
       ...changed,
-      nemesis: of.nemesis.filter((entry) => !isMaintenance(entry)),
-      ...(of.schedule && { schedule: of.schedule.filter(({ effect }) => !isMaintenance(effect)) }),
+      nemesis: basePlan.nemesis.filter((entry) => !isMaintenance(entry)),
+      ...(basePlan.schedule && {
+        schedule: basePlan.schedule.filter(({ effect }) => !isMaintenance(effect)),
+      }),
     };
   };
   const factors = used
@@ -47,7 +52,7 @@ export function statementReducers(system: SystemTraits, plan: Plan): readonly Re
       kind: 'statement',
       id: `statement: ${name}`,
       name: `the statement form ${name}`,
-      remove: (of) => without(of, name),
+      remove: (basePlan) => withoutStatement(basePlan, name),
     }));
   return [(from, attempt) => fewestFactors(from, factors, attempt)];
 }

@@ -4,7 +4,7 @@ import type { Finding } from '../findings/finding.ts';
 import type { HeldThread } from '../hosts/lockstep/holds/hold.ts';
 import type { WhyEvent, WhyFactor, WhyFunctions } from '../store/why.ts';
 
-export interface Branchable {
+export interface BranchableCase {
   readonly branches?: readonly Branch[] | undefined;
 }
 
@@ -37,26 +37,26 @@ export interface Factor<Case> extends Pick<WhyFactor, 'kind' | 'id' | 'name' | '
   remove(from: Case): Case;
 }
 
-/** Resolves with undefined if the case does not fail, or if the time is up. `since` is the time of its first change. */
-export type Attempt<Case> = (candidate: Case, since?: number) => Promise<Failure<Case> | undefined>;
+/** Resolves with undefined if the case does not fail, or if the time is up. `branchTime` is the time of its first change. */
+export type Attempt<Case> = (candidate: Case, branchTime?: number) => Promise<Failure<Case> | undefined>;
 
 export interface Reduction<Case> {
-  /** A failure that has all of `kept` and none of `removed`. */
+  /** A failure that has all of `keptFactors` and none of `removedFactors`. */
   readonly failure: Failure<Case>;
-  readonly kept: readonly Factor<Case>[];
-  readonly removed: readonly Omit<Factor<Case>, 'remove'>[];
+  readonly keptFactors: readonly Factor<Case>[];
+  readonly removedFactors: readonly Omit<Factor<Case>, 'remove'>[];
 }
 
 /** Removes the factors of one kind from a failure, as far as it still fails. */
 export type Reducer<Case> = (from: Failure<Case>, attempt: Attempt<Case>) => Promise<Reduction<Case>>;
 
-export interface Subject<Case extends Branchable> {
+export interface Subject<Case extends BranchableCase> {
   readonly finding: Finding;
   readonly isDeterministic: boolean;
   /** Whether a run takes a fraction of a second, so that statements can rest on many. */
   readonly isCheap: boolean;
   /** The case of the recording. */
-  readonly recorded: Case;
+  readonly recordedCase: Case;
   /** The end of the recording, in ms. */
   readonly end: number;
   /** Whether the run ended as soon as its finding was seen. */
@@ -68,9 +68,9 @@ export interface Subject<Case extends Branchable> {
   /** Runs the recording again. Resolves with undefined unless that run is identical. */
   replay(signal: AbortSignal): Promise<Failure<Case> | undefined>;
   /** Returns the case with a load that ends some time after the failure, and that time, if this saves much. */
-  shortened?(): { readonly case: Case; readonly time: number } | undefined;
+  shortenedCase?(): { readonly case: Case; readonly time: number } | undefined;
   /** Returns the case without the holds that it lists from `at` on. */
-  withoutLaterHolds(of: Failure<Case>, at: number): Case;
+  withoutLaterHolds(failure: Failure<Case>, at: number): Case;
   run(candidate: Case, request: RunRequest): Promise<Observation>;
   /** Returns what the recording did in a span of time and shortly before, in order. */
   events(from: number, to: number): Promise<readonly WhyEvent[]>;

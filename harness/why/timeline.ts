@@ -3,7 +3,7 @@ import type { WhyPoint } from '../store/why.ts';
 import type { FailureCurve } from './curve.ts';
 import type { Experiments } from './experiments.ts';
 import { failsMoreOften, failureRate } from './significance.ts';
-import type { Branchable } from './subject.ts';
+import type { BranchableCase } from './subject.ts';
 
 export interface Interval {
   readonly from: WhyPoint;
@@ -19,7 +19,7 @@ const FAILURE_RATE_RISE_LIMITS = { least: 0.25, level: 0.001, most: 2 } as const
 
 const hasPassed = ({ runs, failed }: WhyPoint): boolean => failed < runs;
 
-export class TimelineSearch<Case extends Branchable> {
+export class TimelineSearch<Case extends BranchableCase> {
   readonly #experiments: Experiments<Case>;
   readonly #curve: FailureCurve<Case>;
   readonly #runs: { readonly search: number; readonly final: number };

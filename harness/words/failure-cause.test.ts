@@ -70,12 +70,12 @@ test.each([
 });
 
 test('an error message after which the program kept running is not reported as the cause of its exit', () => {
-  const served = Array.from({ length: 20 }, (_, index) => `request ${index}`);
-  expect(describeFailure('it was killed by SIGKILL', ['BrokenPipeError: [Errno 32]', ...served])).toBe(
+  const requestLines = Array.from({ length: 20 }, (_, index) => `request ${index}`);
+  expect(describeFailure('it was killed by SIGKILL', ['BrokenPipeError: [Errno 32]', ...requestLines])).toBe(
     'it was killed by SIGKILL; last output: request 17 | request 18 | request 19',
   );
 });
 
-test('no cause is added for a program without output', () => {
+test('the description of a failure has no cause if the program printed nothing', () => {
   expect(describeFailure('it exited with code 1', [''])).toBe('it exited with code 1');
 });

@@ -36,7 +36,7 @@ const CONTINUED_LINE =
 /** How many lines from the end are searched for errors, not counting stack frames. */
 const RECENT_LINES = 10;
 const TAIL_LINES = 3;
-const MAX_LENGTH = 400;
+const MAX_CAUSE_LENGTH = 400;
 
 /** Returns the line that looks like the cause, or undefined if none does. `output` is oldest first. */
 export function failureCause(output: readonly string[]): string | undefined {
@@ -44,15 +44,15 @@ export function failureCause(output: readonly string[]): string | undefined {
   const index = lastIndex(lines, ABORT_LINE) ?? usageError(lines) ?? recentError(lines);
   if (index === undefined) return undefined;
   const cause = lines.slice(index, index + (CONTINUED_LINE.test(lines[index]!) ? 2 : 1));
-  return elideMiddle(cause.map((line) => line.trim()).join(' '), MAX_LENGTH);
+  return elideMiddle(cause.map((line) => line.trim()).join(' '), MAX_CAUSE_LENGTH);
 }
 
-/** Returns one line: `how` the program ended, then the likely cause or else the end of its output. */
-export function describeFailure(how: string, output: readonly string[]): string {
+/** Returns one line: `exitDescription`, then the likely cause or else the end of its output. */
+export function describeFailure(exitDescription: string, output: readonly string[]): string {
   const cause = failureCause(output);
-  if (cause !== undefined) return `${how}: ${cause}`;
+  if (cause !== undefined) return `${exitDescription}: ${cause}`;
   const tail = outputTail(output);
-  return tail === '' ? how : `${how}; last output: ${tail}`;
+  return tail === '' ? exitDescription : `${exitDescription}; last output: ${tail}`;
 }
 
 /** Returns the last few lines of `output`, joined into one. */
@@ -60,7 +60,7 @@ export function outputTail(output: readonly string[]): string {
   const lines = output.map((line) => line.trim()).filter((line) => line !== '');
   return lines
     .slice(-TAIL_LINES)
-    .map((line) => elideMiddle(line, MAX_LENGTH))
+    .map((line) => elideMiddle(line, MAX_CAUSE_LENGTH))
     .join(' | ');
 }
 

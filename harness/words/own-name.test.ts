@@ -5,25 +5,29 @@ import { expect, test } from 'vitest';
 import { executableName, withRunnableCommands } from './own-name.ts';
 
 test('printed commands start with a name of the executable that the shell can find', () => {
-  const here = mkdtempSync(join(tmpdir(), 'faultline-name-'));
-  const bin = join(here, 'node_modules', '.bin');
+  const tempFolder = mkdtempSync(join(tmpdir(), 'faultline-name-'));
+  const bin = join(tempFolder, 'node_modules', '.bin');
   try {
-    for (const folder of [bin, join(here, 'bin')]) {
+    for (const folder of [bin, join(tempFolder, 'bin')]) {
       mkdirSync(folder, { recursive: true });
       writeFileSync(join(folder, 'faultline'), '');
       chmodSync(join(folder, 'faultline'), 0o755);
     }
-    const main = join(here, 'dist', 'main.js');
-    expect(executableName({ file: main, path: join(here, 'bin'), cwd: here })).toBe('faultline');
-    expect(executableName({ file: join(bin, 'faultline'), path: bin, cwd: here })).toBe('npx faultline');
-    expect(executableName({ file: main, path: bin, cwd: here })).toBe('node dist/main.js');
-    expect(executableName({ file: main, path: '', cwd: join(here, 'bin') })).toBe(`node ${main}`);
+    const main = join(tempFolder, 'dist', 'main.js');
+    expect(executableName({ file: main, path: join(tempFolder, 'bin'), cwd: tempFolder })).toBe('faultline');
+    expect(executableName({ file: join(bin, 'faultline'), path: bin, cwd: tempFolder })).toBe(
+      'npx faultline',
+    );
+    expect(executableName({ file: main, path: bin, cwd: tempFolder })).toBe('node dist/main.js');
+    expect(executableName({ file: main, path: '', cwd: join(tempFolder, 'bin') })).toBe(`node ${main}`);
     // In a checkout, npx runs the binary that package.json declares, also from subfolders.
-    writeFileSync(join(here, 'package.json'), '{ "bin": { "faultline": "dist/main.js" } }');
-    expect(executableName({ file: main, path: '', cwd: join(here, 'bin') })).toBe('npx faultline');
-    expect(executableName({ file: join(here, 'other.js'), path: '', cwd: here })).toBe('node other.js');
+    writeFileSync(join(tempFolder, 'package.json'), '{ "bin": { "faultline": "dist/main.js" } }');
+    expect(executableName({ file: main, path: '', cwd: join(tempFolder, 'bin') })).toBe('npx faultline');
+    expect(executableName({ file: join(tempFolder, 'other.js'), path: '', cwd: tempFolder })).toBe(
+      'node other.js',
+    );
   } finally {
-    rmSync(here, { recursive: true });
+    rmSync(tempFolder, { recursive: true });
   }
 });
 

@@ -24,13 +24,13 @@ export function executableName({ file, path, cwd }: ProcessStart): string {
   if (folders.some((folder) => existsSync(join(folder, 'faultline')))) return 'faultline';
   if (basename(file) === 'faultline' || file.includes(`${sep}node_modules${sep}`)) return 'npx faultline';
   if (isPackageBinary(file, cwd)) return 'npx faultline';
-  const near = relative(cwd, file);
-  return `node ${shellWord(near.startsWith('..') ? file : near)}`;
+  const relativePath = relative(cwd, file);
+  return `node ${shellWord(relativePath.startsWith('..') ? file : relativePath)}`;
 }
 
-/** Returns whether the nearest package.json above `here` declares `file` as its `faultline` binary. */
-function isPackageBinary(file: string, here: string): boolean {
-  for (let folder = here; ; folder = dirname(folder)) {
+/** Returns whether the nearest package.json above `startFolder` declares `file` as its `faultline` binary. */
+function isPackageBinary(file: string, startFolder: string): boolean {
+  for (let folder = startFolder; ; folder = dirname(folder)) {
     const manifest = join(folder, 'package.json');
     if (existsSync(manifest)) {
       try {

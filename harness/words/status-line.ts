@@ -20,7 +20,7 @@ export interface StatusOptions {
   /** The interval of ordinary lines in a log or in CI, where no line can be overwritten. Defaults to printing none. */
   readonly logEveryMs?: number;
   /** Whether to overwrite one line. Defaults to true on a terminal outside CI. */
-  readonly live?: boolean;
+  readonly overwritesLine?: boolean;
   readonly now?: () => number;
 }
 
@@ -32,7 +32,7 @@ export function statusLine(
   terminal: StatusOutput,
   {
     logEveryMs = Infinity,
-    live = terminal.isTerminal && !process.env['CI'],
+    overwritesLine = terminal.isTerminal && !process.env['CI'],
     now = () => performance.now(),
   }: StatusOptions = {},
 ): StatusLine {
@@ -42,16 +42,16 @@ export function statusLine(
   let current: (elapsedMs: number) => string = () => '';
   let timer: NodeJS.Timeout | undefined;
   const drawIfDue = (): void => {
-    if (now() - last < (live ? MIN_LIVE_INTERVAL_MS : logEveryMs)) return;
+    if (now() - last < (overwritesLine ? MIN_LIVE_INTERVAL_MS : logEveryMs)) return;
     last = now();
-    isShown = live;
-    if (live) terminal.status(withRunnableCommands(current(last - start)));
+    isShown = overwritesLine;
+    if (overwritesLine) terminal.status(withRunnableCommands(current(last - start)));
     else terminal.line(current(last - start));
   };
   return {
     show(text) {
       current = text;
-      if (live) timer ??= setInterval(drawIfDue, REDRAW_EVERY_MS).unref();
+      if (overwritesLine) timer ??= setInterval(drawIfDue, REDRAW_EVERY_MS).unref();
       drawIfDue();
     },
     clear() {

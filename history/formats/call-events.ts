@@ -68,8 +68,9 @@ export class CallEvents {
 
   /** Throws `FieldError`. */
   push(members: Members, line: number): void {
-    const named = kindField(members) ?? KIND_FIELDS.find((name) => members.valueByName(name) !== undefined);
-    const kind = named === undefined ? undefined : members.valueByName(named);
+    const kindFieldName =
+      kindField(members) ?? KIND_FIELDS.find((name) => members.valueByName(name) !== undefined);
+    const kind = kindFieldName === undefined ? undefined : members.valueByName(kindFieldName);
     const word = String(kind).trim();
     const isCall = kind === false || CALL_KIND.test(word) || INVOKE_TYPE.test(word);
     if (!isCall && kind !== true && !RETURN_KIND.test(word) && !OUTCOME_TYPE.test(word))
@@ -79,7 +80,7 @@ export class CallEvents {
     const fields = all
       .filter(
         ({ normalizedName }) =>
-          normalizedName !== named && normalizedName !== id && !TIME_FIELD.test(normalizedName),
+          normalizedName !== kindFieldName && normalizedName !== id && !TIME_FIELD.test(normalizedName),
       )
       // In Porcupine's events, `Value` holds the input of a call and the output of a return.
       .map((field) =>
@@ -130,12 +131,12 @@ export class CallEvents {
       const key = JSON.stringify([event.id, byClient && event.process]);
       const other = unpaired.get(key);
       if (other?.isCall === event.isCall) {
-        const what = event.isCall ? 'call' : 'return';
+        const eventKind = event.isCall ? 'call' : 'return';
         throw this.#formatError(
           event,
           event.id === undefined
-            ? `cannot tell which call a return belongs to, because line ${other.line} has another ${what} of this client; add a field id to each event`
-            : `expected one ${what} with the id ${excerpt(event.id)}, but line ${other.line} has another`,
+            ? `cannot tell which call a return belongs to, because line ${other.line} has another ${eventKind} of this client; add a field id to each event`
+            : `expected one ${eventKind} with the id ${excerpt(event.id)}, but line ${other.line} has another`,
         );
       }
       if (event.isCall) pairs.set(event, other);
@@ -151,25 +152,27 @@ export class CallEvents {
 
   /** Returns the record of the whole operation. The result and the outcome in a call are only placeholders. */
   #joinEvents(call: Event, answer: Event | undefined): Members {
-    const asked = call.fields.filter(
+    const requestFields = call.fields.filter(
       ({ normalizedName }) => !isOutcomeName(normalizedName) && !RESULT_FIELDS.includes(normalizedName),
     );
-    const isRead = parseCall(membersOf(asked), this.#options).kind === 'read';
-    const argument = asked.find(({ normalizedName }) => VALUE_FIELDS.includes(normalizedName));
-    const kept = asked.filter((field) => !isRead || field !== argument);
+    const isRead = parseCall(membersOf(requestFields), this.#options).kind === 'read';
+    const argument = requestFields.find(({ normalizedName }) => VALUE_FIELDS.includes(normalizedName));
+    const keptFields = requestFields.filter((field) => !isRead || field !== argument);
     const hasResult = answer?.fields.some(
       ({ normalizedName, value }) => RESULT_FIELDS.includes(normalizedName) && !isBlank(value),
     );
     const answered = (answer?.fields ?? []).flatMap((field): RecordField[] => {
       const { normalizedName, value } = field;
-      const earlier = kept.find((other) => other.normalizedName === normalizedName && !isBlank(other.value));
+      const earlier = keptFields.find(
+        (other) => other.normalizedName === normalizedName && !isBlank(other.value),
+      );
       if (earlier === undefined)
         return RESULT_FIELDS.includes(normalizedName) && !hasResult && !isRead ? [] : [field];
       if (earlier !== argument || hasResult || isBlank(value) || value === 0) return [];
       return JSON.stringify(value) === JSON.stringify(earlier.value) ? [] : [renameField(field, 'result')];
     });
     return membersOf([
-      ...kept.filter(
+      ...keptFields.filter(
         ({ normalizedName }) => !answered.some((field) => field.normalizedName === normalizedName),
       ),
       ...answered,

@@ -54,28 +54,28 @@ const CAS_ARGUMENTS = [
 /** Throws `FieldError`. */
 export function parseCall(record: Members, { key, aliases }: ParserOptions): Call {
   const outer = new UnreadFields(record);
-  const input = outer.take(['input', 'request'])?.value;
+  const input = outer.takeField(['input', 'request'])?.value;
   const request = isObject(input) ? new UnreadFields(new Members(input)) : outer;
   const f = functionName(request, outer, input);
   const kind = functionKind(aliases?.get(f) ?? f);
   const keyName = key.from === 'member' ? key.name : undefined;
   const pair = kind === 'cas' || kind === 'other' ? casArguments(request) : undefined;
   const given =
-    pair ?? (request === outer && input !== undefined ? input : request.take(ARGUMENT_FIELDS)?.value);
-  const result = outer.take(RESULT_FIELDS);
+    pair ?? (request === outer && input !== undefined ? input : request.takeField(ARGUMENT_FIELDS)?.value);
+  const result = outer.takeField(RESULT_FIELDS);
   const response = isResponse(result) ? new UnreadFields(new Members(result.value)) : undefined;
   // A flat record has one `value` for both the argument and the result.
-  const flatValue = input === undefined ? given : outer.take(VALUE_FIELDS)?.value;
-  const returned = response?.take(VALUE_FIELDS)?.value;
+  const flatValue = input === undefined ? given : outer.takeField(VALUE_FIELDS)?.value;
+  const returned = response?.takeField(VALUE_FIELDS)?.value;
   return {
     f,
     kind,
     key: keyName === undefined ? undefined : (request.members.key(keyName) ?? record.key(keyName)),
     argument: kind === 'read' && (input === undefined || isZeroValue(given)) ? undefined : given,
-    result: response === undefined ? result : response.take(RESULT_FIELDS),
+    result: response === undefined ? result : response.takeField(RESULT_FIELDS),
     // Treat an update's result of 0 as missing, because Go writes 0 for a struct field that was never set.
     value: kind === 'update' ? returned || undefined : response === undefined ? flatValue : returned,
-    unreadFields: [...outer.rest(), ...(response?.rest('response') ?? [])].filter(
+    unreadFields: [...outer.remainingFields(), ...(response?.remainingFields('response') ?? [])].filter(
       ({ name, normalizedName }) => name !== keyName && !isMetadataField(normalizedName),
     ),
   };
@@ -83,10 +83,10 @@ export function parseCall(record: Members, { key, aliases }: ParserOptions): Cal
 
 function functionName(request: UnreadFields, outer: UnreadFields, input: Json | undefined): string {
   const f = (
-    request.take(FUNCTIONS) ??
-    (request === outer ? undefined : request.take(FUNCTION_FALLBACKS)) ??
-    outer.take(FUNCTIONS) ??
-    outer.take(FUNCTION_FALLBACKS)
+    request.takeField(FUNCTIONS) ??
+    (request === outer ? undefined : request.takeField(FUNCTION_FALLBACKS)) ??
+    outer.takeField(FUNCTIONS) ??
+    outer.takeField(FUNCTION_FALLBACKS)
   )?.value;
   if (typeof f === 'string' || typeof f === 'number' || typeof f === 'boolean') return String(f);
   if (isObject(input) && Object.keys(input).length === 0)
@@ -102,7 +102,7 @@ function casArguments(request: UnreadFields): Json | undefined {
   const names = CAS_ARGUMENTS.find((pair) =>
     pair.every((name) => request.members.valueByName(name) !== undefined),
   );
-  return names?.map((name) => request.take([name])!.value);
+  return names?.map((name) => request.takeField([name])!.value);
 }
 
 /** Whether the result is a struct that wraps the returned value, as opposed to being that value. */
@@ -120,7 +120,7 @@ function isZeroValue(value: Json | undefined): boolean {
   return value === '' || value === 0 || value === null;
 }
 
-/** The fields of a record that have not been interpreted yet. `take` removes a field. */
+/** The fields of a record that have not been interpreted yet. `takeField` removes a field. */
 class UnreadFields {
   readonly members: Members;
   readonly #fields: RecordField[];
@@ -130,7 +130,7 @@ class UnreadFields {
     this.#fields = members.fields();
   }
 
-  take(names: readonly string[]): RecordField | undefined {
+  takeField(names: readonly string[]): RecordField | undefined {
     for (const name of names) {
       if (this.members.valueByName(name) === undefined) continue;
       const at = this.#fields.findIndex(({ normalizedName }) => normalizedName === name);
@@ -139,7 +139,7 @@ class UnreadFields {
     return undefined;
   }
 
-  rest(place?: 'response'): readonly RecordField[] {
+  remainingFields(place?: 'response'): readonly RecordField[] {
     return place === undefined ? this.#fields : this.#fields.map((field) => ({ ...field, place }));
   }
 }

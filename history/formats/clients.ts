@@ -8,7 +8,7 @@ import type { Op, ProcessId } from '../op.ts';
 const NON_CLIENT_PROCESS = /^(?:nemesis(?![a-z])|host$|runner$)/i;
 
 /** The maximum number of renamed clients to list. */
-const MAX_LISTED = 5;
+const MAX_LISTED_CLIENTS = 5;
 
 export class Clients {
   readonly #crashedProcesses = new Set<ProcessId>();
@@ -36,19 +36,24 @@ export class Clients {
 
   /** Describes the renumbering for the user. */
   changes(): readonly string[] {
-    const named = [...this.#processNumbers].filter(([process]) => typeof process === 'string');
-    const listed = named.slice(0, MAX_LISTED).map(([process, number]) => `${process} is process ${number}`);
-    const more = named.length > MAX_LISTED ? `, and ${named.length - MAX_LISTED} more` : '';
+    const namedClients = [...this.#processNumbers].filter(([process]) => typeof process === 'string');
+    const listed = namedClients
+      .slice(0, MAX_LISTED_CLIENTS)
+      .map(([process, number]) => `${process} is process ${number}`);
+    const moreSuffix =
+      namedClients.length > MAX_LISTED_CLIENTS
+        ? `, and ${namedClients.length - MAX_LISTED_CLIENTS} more`
+        : '';
     return [
-      ...(named.length > 0 ? [`clients were numbered: ${listed.join(', ')}${more}`] : []),
+      ...(namedClients.length > 0 ? [`clients were numbered: ${listed.join(', ')}${moreSuffix}`] : []),
       ...(this.#hasContinuedAfterUnknown
         ? ['a client that continued after an unknown outcome got a new number']
         : []),
     ];
   }
 
-  /** Returns the op's process number. `apart` forces a new one, for a client with another pending operation. */
-  numberOf({ process, type }: Pick<Op, 'process' | 'type'>, apart: boolean): ProcessId {
+  /** Returns the op's process number. `needsOwnProcess` forces a new one, for a client with another pending operation. */
+  numberOf({ process, type }: Pick<Op, 'process' | 'type'>, needsOwnProcess: boolean): ProcessId {
     if (type !== 'invoke') {
       const number =
         this.#pendingByClient.get(process)?.shift() ?? this.#processNumbers.get(process) ?? process;
@@ -56,11 +61,11 @@ export class Clients {
       return number;
     }
     if (typeof process === 'string' && NON_CLIENT_PROCESS.test(process)) return process;
-    let number = apart ? undefined : (this.#processNumbers.get(process) ?? process);
+    let number = needsOwnProcess ? undefined : (this.#processNumbers.get(process) ?? process);
     if (typeof number !== 'number' || this.#crashedProcesses.has(number)) {
       this.#hasContinuedAfterUnknown ||= number !== undefined && this.#crashedProcesses.has(number);
       number = ++this.#highestNumber;
-      if (!apart) this.#processNumbers.set(process, number);
+      if (!needsOwnProcess) this.#processNumbers.set(process, number);
     }
     const open = this.#pendingByClient.get(process);
     if (open === undefined) this.#pendingByClient.set(process, [number]);

@@ -28,7 +28,7 @@ function isHeader(names: readonly string[]): boolean {
   if (members.get('f') === undefined && members.get('type') === undefined) return false;
   return (
     (members.get('f') !== undefined && members.get('type') !== undefined) ||
-    members.times?.[1] !== undefined ||
-    (members.times !== undefined && members.duration !== undefined)
+    members.startAndEnd?.[1] !== undefined ||
+    (members.startAndEnd !== undefined && members.duration !== undefined)
   );
 }

@@ -89,7 +89,7 @@ function valueOf(cell: string): Json {
   try {
     const reader = new JsonReader(cell, 0, true);
     const value = reader.form();
-    return reader.next() === undefined ? value : cell;
+    return reader.peekCharacter() === undefined ? value : cell;
   } catch (error) {
     if (error instanceof FormError) return cell;
     throw error;

@@ -29,10 +29,10 @@ function toInteger(value: bigint): Edn {
   return Number.isSafeInteger(small) ? small : { kind: 'exact', type: 'int', text: String(value) };
 }
 
-function reduceRatio(above: bigint, below: bigint): Edn {
-  let [a, b] = [above < 0n ? -above : above, below];
+function reduceRatio(numerator: bigint, denominator: bigint): Edn {
+  let [a, b] = [numerator < 0n ? -numerator : numerator, denominator];
   while (b > 0n) [a, b] = [b, a % b];
-  return below === a
-    ? toInteger(above / a)
-    : { kind: 'exact', type: 'ratio', text: `${above / a}/${below / a}` };
+  return denominator === a
+    ? toInteger(numerator / a)
+    : { kind: 'exact', type: 'ratio', text: `${numerator / a}/${denominator / a}` };
 }

@@ -102,7 +102,7 @@ test('the EDN reader parses or rejects arbitrary text without hanging', () => {
     fc.property(fc.array(piece, { maxLength: 40 }), fc.boolean(), (pieces, final) => {
       const reader = new EdnReader(pieces.join(''), 0, final);
       try {
-        while (reader.next() !== undefined) reader.form();
+        while (reader.peekCharacter() !== undefined) reader.form();
       } catch (error) {
         if (!(error instanceof FormError || error instanceof IncompleteForm)) throw error;
       }

@@ -57,14 +57,14 @@ export class EdnReader implements FormReader<Edn> {
   readonly #isLastChunk: boolean;
   at: number;
 
-  /** `final` means that no more text follows. */
-  constructor(text: string, at: number, final: boolean) {
+  /** `isLastChunk` means that no more text follows. */
+  constructor(text: string, at: number, isLastChunk: boolean) {
     this.#text = text;
     this.at = at;
-    this.#isLastChunk = final;
+    this.#isLastChunk = isLastChunk;
   }
 
-  next(): string | undefined {
+  peekCharacter(): string | undefined {
     this.#skipBlanks(0);
     return this.#text[this.at];
   }
@@ -91,8 +91,8 @@ export class EdnReader implements FormReader<Edn> {
 
   form(depth = 0): Edn {
     const code = this.#skipBlanks(depth);
-    const known = code === COLON || code === QUOTE ? this.#readCachedWord(code) : undefined;
-    if (known !== undefined) return known;
+    const cached = code === COLON || code === QUOTE ? this.#readCachedWord(code) : undefined;
+    if (cached !== undefined) return cached;
     const start = this.at;
     const char = this.#text[start];
     if (char === undefined) return this.#throwAtEnd(start, 'a value');
@@ -154,10 +154,10 @@ export class EdnReader implements FormReader<Edn> {
     // A token at the very end of the text may continue in the next chunk.
     if (Number.isNaN(code) || (first === QUOTE && code !== QUOTE)) return undefined;
     if (first === QUOTE) at++;
-    const known = wordCache.find(text, start, at, hash);
-    if (known !== undefined) {
+    const cached = wordCache.find(text, start, at, hash);
+    if (cached !== undefined) {
       this.at = at;
-      return known;
+      return cached;
     }
     const value = first === QUOTE ? this.#readString() : this.#parseAtom(this.#readToken());
     wordCache.store(text.slice(start, at), hash, value);
@@ -188,9 +188,9 @@ export class EdnReader implements FormReader<Edn> {
     if (items.length % 2 > 0) throw new FormError(start, 'expected a value for each key of this map');
     if (namespace !== undefined)
       for (let i = 0; i < items.length; i += 2) items[i] = qualifyKey(namespace, items[i]!);
-    const twice = findDuplicateKey(items);
-    if (twice !== undefined)
-      throw new FormError(start, `expected each key of this map once, but ${twice} is repeated`);
+    const duplicate = findDuplicateKey(items);
+    if (duplicate !== undefined)
+      throw new FormError(start, `expected each key of this map once, but ${duplicate} is repeated`);
     return { kind: 'map', items };
   }
 

@@ -15,11 +15,12 @@ export class WordCache {
   find(text: string, from: number, to: number, hash: number): Edn | undefined {
     const slot = slotOf(hash);
     const token = this.#tokens[slot]!;
-    let same = token.length === to - from ? 0 : -1;
+    let matchingLength = token.length === to - from ? 0 : -1;
     // `startsWith` takes three times as long for so few characters.
-    while (same >= 0 && same < token.length)
-      same = token.charCodeAt(same) === text.charCodeAt(from + same) ? same + 1 : -1;
-    return same < 0 ? undefined : this.#values[slot];
+    while (matchingLength >= 0 && matchingLength < token.length)
+      matchingLength =
+        token.charCodeAt(matchingLength) === text.charCodeAt(from + matchingLength) ? matchingLength + 1 : -1;
+    return matchingLength < 0 ? undefined : this.#values[slot];
   }
 
   store(token: string, hash: number, value: Edn): void {

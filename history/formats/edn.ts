@@ -44,7 +44,7 @@ export class EdnParser extends FormsParser<Edn> {
       if (name.name === keyName) op.key = value;
     }
     op.refuseUnread(keyName);
-    this.#order.push(this.#opMaker.make(op), parseIndex(op.index), parseMoment(op.time), line);
+    this.#order.push(this.#opMaker.createOp(op), parseIndex(op.index), parseMoment(op.time), line);
   }
 
   protected finish(): void {
@@ -63,7 +63,7 @@ class OpForm implements OpFields {
   error: Json | undefined = undefined;
   index: Json | undefined = undefined;
   time: Json | undefined = undefined;
-  final = false;
+  isFinal = false;
   #otherMembers: (readonly [name: string, value: Json])[] | undefined;
 
   set(name: string, value: Json): void {
@@ -80,7 +80,7 @@ class OpForm implements OpFields {
         return;
       case 'final?':
       case 'seek-to-beginning?':
-        this.final ||= value === true;
+        this.isFinal ||= value === true;
         return;
       case 'key':
         return;
@@ -92,9 +92,9 @@ class OpForm implements OpFields {
   /** Throws `FieldError` if the key or value is missing and another field may hold it under a different name. */
   refuseUnread(keyName: string | undefined): void {
     if (this.#otherMembers === undefined) return;
-    const named = new Members(Object.fromEntries(this.#otherMembers));
-    if (keyName === 'key' && this.key === undefined) named.key('key');
-    if (this.value === undefined) named.value();
+    const members = new Members(Object.fromEntries(this.#otherMembers));
+    if (keyName === 'key' && this.key === undefined) members.key('key');
+    if (this.value === undefined) members.value();
   }
 }
 

@@ -83,7 +83,7 @@ export class FastLineParser {
     );
   }
 
-  open(buffer: Buffer): void {
+  setBuffer(buffer: Buffer): void {
     this.#buffer = buffer;
     this.#view = new DataView(buffer.buffer, buffer.byteOffset, buffer.length);
     this.#limit = buffer.length > LOOKAHEAD_BYTES ? buffer.lastIndexOf(NEWLINE, -LOOKAHEAD_BYTES - 1) : 0;

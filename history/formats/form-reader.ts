@@ -6,7 +6,7 @@ export interface FormReader<Form> {
   /** The current offset in the text. */
   at: number;
   /** Skips whitespace between forms. Returns the next character, or undefined at the end. */
-  next(): string | undefined;
+  peekCharacter(): string | undefined;
   form(): Form;
 }
 

@@ -98,8 +98,8 @@ describe('each format is detected', () => {
       'porcupine-kv',
       ['4 invoke append 0 "x 4 0 y"', '2 invoke get 0 -', '4 ok append 0 "x 4 0 y"', '2 ok get 0 ""'],
     ],
-    ['our own', JSONL_SAMPLE, 'jsonl', ['0 invoke put x "1"', '0 fail put x - no leader']],
-    ['nothing at all', '', 'jsonl', []],
+    ['the native format', JSONL_SAMPLE, 'jsonl', ['0 invoke put x "1"', '0 fail put x - no leader']],
+    ['an empty file', '', 'jsonl', []],
   ];
   test.each(table)('the format is detected from the content: %s', async (_, text, format, ops) => {
     for (const bytes of [Buffer.from(text), gzipSync(text)]) {
@@ -151,10 +151,12 @@ describe('each format is detected', () => {
   });
 
   test('a truncated last line of a native history is reported, also in gzip', async () => {
-    const torn: TornLine[] = [];
-    const { ops } = await read(gzipSync(JSONL_SAMPLE.slice(0, -20)), { onTorn: (line) => torn.push(line) });
+    const tornLines: TornLine[] = [];
+    const { ops } = await read(gzipSync(JSONL_SAMPLE.slice(0, -20)), {
+      onTorn: (line) => tornLines.push(line),
+    });
     expect(ops).toHaveLength(1);
-    expect(torn.map(({ line }) => line)).toEqual([2]);
+    expect(tornLines.map(({ line }) => line)).toEqual([2]);
   });
 
   test(
@@ -164,13 +166,13 @@ describe('each format is detected', () => {
       const lines = Array.from({ length: 400 }, (_, index) =>
         JSON.stringify({ index, time: index, process: index, type: 'invoke', f: 'put', value: index * 7919 }),
       );
-      const whole = gzipSync(lines.map((line) => `${line}\n`).join(''));
+      const compressed = gzipSync(lines.map((line) => `${line}\n`).join(''));
       const found: number[] = [];
-      for (let bytes = whole.length - 1; bytes > 120; bytes -= 97) {
-        const torn: TornLine[] = [];
-        const { ops } = await read(whole.subarray(0, bytes), { onTorn: (line) => torn.push(line) });
+      for (let bytes = compressed.length - 1; bytes > 120; bytes -= 97) {
+        const tornLines: TornLine[] = [];
+        const { ops } = await read(compressed.subarray(0, bytes), { onTorn: (line) => tornLines.push(line) });
         expect(ops.map(({ index }) => index)).toEqual(Array.from(ops.keys()));
-        expect(torn.map(({ line }) => line)).toEqual([ops.length + 1]);
+        expect(tornLines.map(({ line }) => line)).toEqual([ops.length + 1]);
         found.push(ops.length);
       }
       expect(found).toEqual([...found].sort((a, b) => b - a));
@@ -229,14 +231,14 @@ describe('a malformed history is rejected with its location', () => {
     ['EDN that ends early', '[{:process 1 :type', /:1:2: expected } for this {/],
     ['a list that is not closed', `[${invoke}`, /:1:37: expected ] after the last op/],
     ['something after the list', `[${invoke}]\n 3`, /:2:2: expected nothing after the last op/],
-    ['a form that is no op', `[${invoke}\n  3]`, /:2:3: expected an op: a map/],
+    ['a form that is not an op', `[${invoke}\n  3]`, /:2:3: expected an op: a map/],
     ['a mistake in the middle of an op', `[${invoke}\n {:process 1x}]`, /:2:12: expected a number/],
     [
       'an unknown type',
       '[{:process 1 :type :done :f :read}]',
       /:1:2: expected a type: invoke, ok, fail or info, but found :done/,
     ],
-    ['half a process', '[{:process 1.5 :type :ok :f :read}]', /expected a process, an integer/],
+    ['a fractional process number', '[{:process 1.5 :type :ok :f :read}]', /expected a process, an integer/],
     ['no process', '[{:type :ok :f :read}]', /expected a process/],
     [
       'a completion without an invocation',
@@ -274,7 +276,7 @@ describe('a malformed history is rejected with its location', () => {
       /:1:1: expected a newline after the last line/,
     ],
     [
-      'bytes that are no text',
+      'bytes that are not valid text',
       Buffer.from('[{:process 1 :type :invoke :f :read :value "\xff"}]', 'latin1'),
       /expected UTF-8/,
     ],
@@ -286,12 +288,12 @@ describe('a malformed history is rejected with its location', () => {
     ],
     ['a negative zero', JSONL_SAMPLE.replace('"1"', '-0'), /:1:77: expected a number/],
     [
-      'a name twice',
+      'a duplicate member name',
       JSONL_SAMPLE.replace('"1"', '{"a":1,"a":2}'),
       /:1:84: expected each name of an object once/,
     ],
     [
-      'JSON that is no text',
+      'JSON with bytes that are not valid text',
       Buffer.from(JSONL_SAMPLE.replace('"1"', '"\xff"'), 'latin1'),
       /:1:78: expected UTF-8/,
     ],
@@ -372,7 +374,7 @@ describe('printed histories round-trip', () => {
         expect(found).toEqual(ops);
         const fast = new FastLineParser();
         lines.forEach((line, i) => {
-          fast.open(Buffer.from(`${line}\n${' '.repeat(16)}`));
+          fast.setBuffer(Buffer.from(`${line}\n${' '.repeat(16)}`));
           const op = fast.read(0);
           if (op !== undefined) expect(op).toEqual(ops[i]);
         });
@@ -469,7 +471,7 @@ describe('printed histories round-trip', () => {
   });
 
   test('the fast history parser accepts no line that JSON rejects', () => {
-    const good = JSON.stringify({
+    const validLine = JSON.stringify({
       index: 10,
       time: 12345678901,
       process: 4,
@@ -483,17 +485,17 @@ describe('printed histories round-trip', () => {
     });
     const fast = new FastLineParser();
     const readLine = (text: string): Op | undefined => {
-      fast.open(Buffer.from(`${text}\n${' '.repeat(16)}`, 'latin1'));
+      fast.setBuffer(Buffer.from(`${text}\n${' '.repeat(16)}`, 'latin1'));
       return fast.read(0);
     };
-    expect(readLine(good)).toEqual(JSON.parse(good));
+    expect(readLine(validLine)).toEqual(JSON.parse(validLine));
     fc.assert(
       fc.property(
-        fc.nat(good.length - 1),
+        fc.nat(validLine.length - 1),
         fc.nat(1),
         fc.constantFrom(...'{}[]",:\\-0159aeE.+ntf\x00\x7f\xff\t '),
         (at, drop, char) => {
-          const text = good.slice(0, at) + char + good.slice(at + drop);
+          const text = validLine.slice(0, at) + char + validLine.slice(at + drop);
           const op = readLine(text);
           if (op !== undefined) expect(op).toEqual(JSON.parse(text));
         },

@@ -69,7 +69,7 @@ export abstract class FormsParser<Form> implements Parser {
     let done = 0;
     try {
       for (;;) {
-        const char = reader.next();
+        const char = reader.peekCharacter();
         this.#advancePosition(done, reader.at);
         done = reader.at;
         if (char === undefined) break;

@@ -85,8 +85,8 @@ export class JepsenTextParser implements Parser {
   #read(line: string): void {
     this.#line++;
     if (line.trim() === '') return;
-    const plain = line.includes(ANSI_ESCAPE) ? stripVTControlCharacters(line) : line;
-    const text = plain.startsWith('{') ? fromJsonLogLine(plain) : plain;
+    const plainLine = line.includes(ANSI_ESCAPE) ? stripVTControlCharacters(line) : line;
+    const text = plainLine.startsWith('{') ? fromJsonLogLine(plainLine) : plainLine;
     this.#isHistoryTxt ??= PRINTED_OP.test(text);
     const at = this.#isHistoryTxt ? this.#opOffset(text) : this.#loggedOp(text);
     if (at === undefined) return;
@@ -95,7 +95,7 @@ export class JepsenTextParser implements Parser {
       const isKeyword = typeof value === 'object' && value !== null && '#keyword' in value;
       // In `:info :write :timed-out`, the error takes the place of the value.
       const isReason = error === undefined && isKeyword && /^\S+\s+:(?:info|fail)\s/.test(text.slice(at));
-      const op = this.#opMaker.make({
+      const op = this.#opMaker.createOp({
         process,
         type,
         f,
@@ -131,7 +131,7 @@ export class JepsenTextParser implements Parser {
   #parseFields(text: string, at: number): readonly (Json | undefined)[] {
     const reader = new EdnReader(text, at, true);
     const fields: Json[] = [];
-    while (fields.length < 4 && reader.next() !== undefined) fields.push(exactJson(reader.form()));
+    while (fields.length < 4 && reader.peekCharacter() !== undefined) fields.push(exactJson(reader.form()));
     if (fields.length < 3)
       throw new FieldError(`expected process, type, function and value, but found ${fields.length} of these`);
     const words = text.slice(reader.at).trim();
@@ -149,7 +149,7 @@ function parseError(words: string): Json {
   try {
     const reader = new EdnReader(words, 0, true);
     const form = reader.form();
-    return reader.next() === undefined ? exactJson(form) : words;
+    return reader.peekCharacter() === undefined ? exactJson(form) : words;
   } catch (error) {
     if (error instanceof FormError) return words;
     throw error;

@@ -36,20 +36,20 @@ export class JsonReader implements FormReader<Json> {
   readonly #isLastChunk: boolean;
   at: number;
 
-  /** `final` means that no more text follows. */
-  constructor(text: string, at: number, final: boolean) {
+  /** `isLastChunk` means that no more text follows. */
+  constructor(text: string, at: number, isLastChunk: boolean) {
     this.#text = text;
     this.at = at;
-    this.#isLastChunk = final;
+    this.#isLastChunk = isLastChunk;
   }
 
-  next(): string | undefined {
+  peekCharacter(): string | undefined {
     while (isBlank(this.#text.charCodeAt(this.at))) this.at++;
     return this.#text[this.at];
   }
 
   form(depth = 0): Json {
-    const char = this.next();
+    const char = this.peekCharacter();
     if (char === undefined) return this.#throwAtEnd(this.at, 'a value');
     if (depth > MAX_DEPTH) throw new FormError(this.at, `expected at most ${MAX_DEPTH} levels of nesting`);
     if (char === '{') return this.#readObject(depth);
@@ -63,14 +63,14 @@ export class JsonReader implements FormReader<Json> {
     const object: { [name: string]: Json } = {};
     for (let isFirst = true; !this.#isAtClosing('}', start, isFirst); isFirst = false) {
       const at = this.at;
-      if (this.next() !== '"') throw this.#unexpectedError('a name in quotes');
+      if (this.peekCharacter() !== '"') throw this.#unexpectedError('a name in quotes');
       const name = this.#readString();
       if (Object.hasOwn(object, name))
         throw new FormError(
           at,
           `expected each name of an object once, but ${JSON.stringify(name)} is repeated`,
         );
-      if (this.next() !== ':') throw this.#unexpectedError('a colon after this name');
+      if (this.peekCharacter() !== ':') throw this.#unexpectedError('a colon after this name');
       this.at++;
       const value = this.form(depth + 1);
       // A plain assignment would set the prototype instead of creating a property.
@@ -90,7 +90,7 @@ export class JsonReader implements FormReader<Json> {
 
   /** Returns whether the array or object ends here. Otherwise consumes the required comma. */
   #isAtClosing(closer: string, start: number, isFirst: boolean): boolean {
-    const char = this.next();
+    const char = this.peekCharacter();
     if (char === undefined) return this.#throwAtEnd(start, `${closer} for this ${this.#text[start]}`);
     if (char === closer) {
       this.at++;
@@ -99,8 +99,9 @@ export class JsonReader implements FormReader<Json> {
     if (isFirst) return false;
     if (char !== ',') throw this.#unexpectedError(`a comma or ${closer}`);
     this.at++;
-    if (this.next() === undefined) return this.#throwAtEnd(start, `${closer} for this ${this.#text[start]}`);
-    if (this.next() === closer) throw this.#unexpectedError('a value after the comma');
+    if (this.peekCharacter() === undefined)
+      return this.#throwAtEnd(start, `${closer} for this ${this.#text[start]}`);
+    if (this.peekCharacter() === closer) throw this.#unexpectedError('a value after the comma');
     return false;
   }
 
@@ -173,7 +174,7 @@ export class JsonReader implements FormReader<Json> {
   }
 
   #unexpectedError(expected: string): Error {
-    const char = this.next();
+    const char = this.peekCharacter();
     if (char === undefined && !this.#isLastChunk) return new IncompleteForm();
     const hint = char === "'" ? ': JSON has double quotes (Python writes it with json.dumps)' : '';
     return new FormError(this.at, `expected ${expected}, but found ${char ?? 'the end'}${hint}`);
@@ -198,9 +199,9 @@ function isExact(token: string, value: number): boolean {
 
 /** Normalizes a number to its significant digits and a power of ten. */
 function normalizeDecimal(token: string): string {
-  const [, sign, whole, fraction = '', exponent = '0'] =
+  const [, sign, integerPart, fraction = '', exponent = '0'] =
     /^(-?)(\d+)(?:\.(\d*))?(?:[eE]([+-]?\d+))?$/.exec(token) ?? [];
-  const digits = `${whole}${fraction}`.replace(/^0+/, '');
+  const digits = `${integerPart}${fraction}`.replace(/^0+/, '');
   const significant = digits.replace(/0+$/, '');
   const power = Number(exponent) - fraction.length + digits.length - significant.length;
   return significant === '' ? '0' : `${sign}${significant}e${power}`;

@@ -74,7 +74,7 @@ export class JsonLinesParser implements Parser {
 
   /** Parses all complete lines starting at `from`. Returns the offset of the remainder. */
   #parseLines(chunk: Buffer, from: number): number {
-    this.#fastParser?.open(chunk);
+    this.#fastParser?.setBuffer(chunk);
     for (;;) {
       if (this.#fastParser !== undefined) from = this.#parseFastLines(this.#fastParser, from);
       const to = chunk.indexOf(NEWLINE, from);
@@ -161,8 +161,8 @@ function withFastOpShape({ index, time, process, type, f, key, value, node, erro
 function parseLineValue(text: string): Json {
   const reader = new JsonReader(text, 0, true);
   const value = reader.form();
-  if (reader.next() === ',') reader.at++;
-  const rest = reader.next();
+  if (reader.peekCharacter() === ',') reader.at++;
+  const rest = reader.peekCharacter();
   if (rest === undefined) return value;
   throw new FormError(reader.at, `expected one JSON object, an op, on this line, but found ${rest} after it`);
 }

@@ -18,8 +18,8 @@ export class KeyNames {
     const isScalar = typeof key !== 'object';
     const names = isScalar ? this.#scalarNames : this.#objectNames;
     const exact = isScalar ? key : JSON.stringify(key);
-    const known = names.get(exact);
-    if (known !== undefined) return known;
+    const existing = names.get(exact);
+    if (existing !== undefined) return existing;
     const word = keyText(key);
     let name = word ?? formatValue(key);
     if (this.#isTaken(name))

@@ -66,31 +66,31 @@ const VALUE_LIKE_NAMES = new Set(
 );
 
 /** Whether a field is metadata: the process, time, index, node or key. */
-export function isMetadataField(plain: string): boolean {
-  return METADATA_FIELDS.has(plain);
+export function isMetadataField(normalizedName: string): boolean {
+  return METADATA_FIELDS.has(normalizedName);
 }
 
 export class Members {
   readonly #members: { readonly [name: string]: Json };
   /** Maps plain names to the names in the record. */
   readonly #names: ReadonlyMap<string, string>;
-  readonly #times: Layout['times'];
+  readonly #timeFields: Layout['timeFields'];
 
   constructor(members: { readonly [name: string]: Json }) {
     this.#members = members;
-    ({ names: this.#names, times: this.#times } = layoutOf(Object.keys(members)));
+    ({ names: this.#names, timeFields: this.#timeFields } = layoutOf(Object.keys(members)));
   }
 
   fields(): RecordField[] {
-    return Array.from(this.#names, ([plain, name]) => ({
+    return Array.from(this.#names, ([normalizedName, name]) => ({
       name,
-      normalizedName: plain,
+      normalizedName,
       value: this.#members[name]!,
     }));
   }
 
-  valueByName(plain: string): Json | undefined {
-    const name = this.#names.get(plain);
+  valueByName(normalizedName: string): Json | undefined {
+    const name = this.#names.get(normalizedName);
     return name === undefined ? undefined : this.#members[name];
   }
 
@@ -100,13 +100,17 @@ export class Members {
   }
 
   /** The start and the end, if the record has a start. An operation that never returned may have no end. */
-  get times(): readonly [start: Json, end: Json | undefined] | undefined {
-    return this.#times && [this.valueByName(this.#times[0])!, this.valueByName(this.#times[1])];
+  get startAndEnd(): readonly [start: Json, end: Json | undefined] | undefined {
+    return (
+      this.#timeFields && [this.valueByName(this.#timeFields[0])!, this.valueByName(this.#timeFields[1])]
+    );
   }
 
   /** The name of a field that says how long an operation took, if there is one. */
   get duration(): string | undefined {
-    return [...this.#names].find(([plain]) => /^(?:latency|duration|elapsed)/.test(plain))?.[1];
+    return [...this.#names].find(([normalizedName]) =>
+      /^(?:latency|duration|elapsed)/.test(normalizedName),
+    )?.[1];
   }
 
   /** `name` is the field that `--key` names, or `key`. */
@@ -131,8 +135,9 @@ export class Members {
   }
 
   #rejectSimilarField(names: ReadonlySet<string>, field: string, fix: (found: string) => string): undefined {
-    for (const [plain, name] of this.#names) {
-      const isLike = names.has(plain) || names.has(plain.replace(/(?:id|name|no|number)$/, ''));
+    for (const [normalizedName, name] of this.#names) {
+      const isLike =
+        names.has(normalizedName) || names.has(normalizedName.replace(/(?:id|name|no|number)$/, ''));
       if (!isLike || this.#members[name] === null) continue;
       throw new FieldError(
         `expected "${field}", but found ${JSON.stringify(name)}, which may be the ${field}: ${fix(name)}`,
@@ -144,7 +149,7 @@ export class Members {
 
 interface Layout {
   readonly names: ReadonlyMap<string, string>;
-  readonly times: (typeof TIME_FIELD_PAIRS)[number] | undefined;
+  readonly timeFields: (typeof TIME_FIELD_PAIRS)[number] | undefined;
 }
 
 /** A cache: the records of a history share a few sets of names. */
@@ -158,7 +163,7 @@ function layoutOf(written: readonly string[]): Layout {
   // Reverse the entries, so that the first field wins if two names are equal after normalization.
   const names = new Map(written.map((name) => [normalizeName(name), name] as const).reverse());
   const started = TIME_FIELD_PAIRS.filter(([start]) => names.has(start));
-  layout = { names, times: started.find(([, end]) => names.has(end)) ?? started[0] };
+  layout = { names, timeFields: started.find(([, end]) => names.has(end)) ?? started[0] };
   if (layoutCache.size >= MAX_LAYOUTS) layoutCache.clear();
   layoutCache.set(id, layout);
   return layout;

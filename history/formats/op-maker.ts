@@ -15,7 +15,7 @@ export interface OpFields {
   readonly key: Json | undefined;
   readonly node: Json | undefined;
   readonly error: Json | undefined;
-  readonly final?: boolean;
+  readonly isFinal?: boolean;
 }
 
 /** An op that has no index or time yet. */
@@ -32,7 +32,7 @@ export class OpMaker {
     this.#key = key;
   }
 
-  make(fields: OpFields): UnindexedOp {
+  createOp(fields: OpFields): UnindexedOp {
     const process = processOf(fields.process);
     const type = typeOf(fields.type);
     // A numeric code becomes a name that `--map` can refer to.
@@ -53,7 +53,7 @@ export class OpMaker {
       node: textOf(fields.node),
       error: textOf(fields.error),
     };
-    return fields.final === true ? { ...op, final: true } : op;
+    return fields.isFinal === true ? { ...op, final: true } : op;
   }
 
   /** Extracts the key and value according to the key source. A tagged tuple is always split. */

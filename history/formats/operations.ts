@@ -26,9 +26,9 @@ interface Row {
   readonly call: Call;
   readonly process: Json;
   readonly node: Json | undefined;
-  readonly started: Moment;
+  readonly startTime: Moment;
   /** Undefined if the operation never returned. */
-  readonly ended: Moment | undefined;
+  readonly endTime: Moment | undefined;
   readonly line: number;
 }
 
@@ -62,18 +62,20 @@ export class Operations {
     const input = members.valueByName('input') ?? members.valueByName('request');
     const isEtcd = isEtcdRequest(input);
     const call = isEtcd ? undefined : parseCall(members, this.#options);
-    const started = parseMoment(from);
-    if (started === undefined) throw this.#formatError(line, 'expected the time of this call');
+    const startTime = parseMoment(from);
+    if (startTime === undefined) throw this.#formatError(line, 'expected the time of this call');
     this.#hasEndTimes ||= until !== undefined;
     if (this.#rows.length === 0) this.#duration = members.duration;
     const end = parseMoment(until);
-    const ended = end === undefined || end === NEVER_RETURNED || (end <= 0 && started > 0) ? undefined : end;
-    if (ended !== undefined && ended < started)
-      throw this.#formatError(line, `expected a return after the call at ${started}, but found ${ended}`);
+    const endTime =
+      end === undefined || end === NEVER_RETURNED || (end <= 0 && startTime > 0) ? undefined : end;
+    if (endTime !== undefined && endTime < startTime)
+      throw this.#formatError(line, `expected a return after the call at ${startTime}, but found ${endTime}`);
     const [process, node] = [members.get('process') ?? 0, members.get('node')];
-    if (call !== undefined) return this.#add({ call, process, node, started, ended, line });
-    const exchange = parseExchange(input, ended === undefined ? undefined : members.valueByName('output'));
-    if (exchange !== undefined) this.#etcdRequests.push({ exchange, process, node, started, ended, line });
+    if (call !== undefined) return this.#add({ call, process, node, startTime, endTime, line });
+    const exchange = parseExchange(input, endTime === undefined ? undefined : members.valueByName('output'));
+    if (exchange !== undefined)
+      this.#etcdRequests.push({ exchange, process, node, startTime, endTime, line });
   }
 
   #add(row: Row): void {
@@ -84,7 +86,7 @@ export class Operations {
   #addEtcd(): void {
     const rows = this.#etcdRequests
       .splice(0)
-      .sort((a, b) => (a.started < b.started ? -1 : a.started > b.started ? 1 : 0));
+      .sort((a, b) => (a.startTime < b.startTime ? -1 : a.startTime > b.startTime ? 1 : 0));
     const calls = etcdCalls(
       rows.map(({ exchange }) => exchange),
       this.#options.file,
@@ -94,7 +96,7 @@ export class Operations {
     if (first === undefined || !isEtcdFunction(calls[0]?.f ?? '')) return;
     const problem = nonEmptyStoreProblem(
       first.exchange,
-      rows.filter(({ started }) => started <= first.ended!).length,
+      rows.filter(({ startTime }) => startTime <= first.endTime!).length,
     );
     if (problem !== undefined) throw this.#formatError(first.line, problem);
   }
@@ -129,19 +131,19 @@ export class Operations {
     }
   }
 
-  #eventsOf({ call, process, node, started, ended, line }: Row, operation: number): readonly Event[] {
+  #eventsOf({ call, process, node, startTime, endTime, line }: Row, operation: number): readonly Event[] {
     const { f, key } = call;
     const event = (type: Op['type'], time: Moment, value?: Json, error?: Json): Event => ({
-      op: this.#opMaker.make({ process, type, f, key, value, error, node }),
+      op: this.#opMaker.createOp({ process, type, f, key, value, error, node }),
       time,
       line,
       operation,
     });
     try {
       const { type, value, error } = this.#outcomes.outcomeOf(call);
-      const invocation = event('invoke', started, withoutReadResults(call.argument));
-      if (ended !== undefined) return [invocation, event(type, ended, value, error)];
-      return type === 'fail' ? [invocation, event(type, started, value, error)] : [invocation];
+      const invocation = event('invoke', startTime, withoutReadResults(call.argument));
+      if (endTime !== undefined) return [invocation, event(type, endTime, value, error)];
+      return type === 'fail' ? [invocation, event(type, startTime, value, error)] : [invocation];
     } catch (error) {
       throw error instanceof FieldError ? this.#formatError(line, error.message) : error;
     }
@@ -199,15 +201,17 @@ class ProcessNumbers {
 
   constructor(clients: readonly ProcessId[]) {
     this.#highestNumber = clients.reduce<number>(
-      (most, client) => (typeof client === 'number' && client > most ? client : most),
+      (max, client) => (typeof client === 'number' && client > max ? client : max),
       -1,
     );
   }
 
   assignNumber({ process, type }: UnindexedOp, operation: number): number {
-    const own = this.#numberOf(process);
+    const ownNumber = this.#numberOf(process);
     if (type === 'invoke') {
-      const number = this.#busyProcesses.has(own) ? (this.#spareNumbers.pop() ?? ++this.#highestNumber) : own;
+      const number = this.#busyProcesses.has(ownNumber)
+        ? (this.#spareNumbers.pop() ?? ++this.#highestNumber)
+        : ownNumber;
       this.#busyProcesses.add(number);
       this.#processByOperation.set(operation, number);
       return number;
@@ -216,7 +220,7 @@ class ProcessNumbers {
     this.#processByOperation.delete(operation);
     // Do not reuse a process number after an unknown outcome, because that operation may still take effect.
     if (type === 'info') return number;
-    if (number === own) this.#busyProcesses.delete(number);
+    if (number === ownNumber) this.#busyProcesses.delete(number);
     else this.#spareNumbers.push(number);
     return number;
   }

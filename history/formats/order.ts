@@ -77,22 +77,22 @@ export class Order {
   }
 
   #sortRows(rows: readonly Row[]): Iterable<TiedRow<Row>> {
-    const together = (row: Row): TiedRow<Row> => ({ row, needsOwnProcess: false });
+    const inSameProcess = (row: Row): TiedRow<Row> => ({ row, needsOwnProcess: false });
     const indexed = rows.filter(({ index }) => index !== undefined);
     const first = this.#unorderedLine;
     if (first === undefined && indexed.length === rows.length)
-      return this.#byIndex(indexed as readonly IndexedRow[]).map(together);
+      return this.#byIndex(indexed as readonly IndexedRow[]).map(inSameProcess);
     if (indexed.length > 0 || (first === undefined && this.hasEmittedOps)) {
       const line = first ?? rows.find(({ index }) => index === undefined)!.line;
       throw this.#formatError(line, 'expected an index on every op of this history, or on none');
     }
     const timed = rows.filter(({ time }) => time !== undefined) as readonly TimedRow[];
     if (first === undefined && timed.length === rows.length) return this.#byTime(timed);
-    const back = timed.findIndex(({ time }, at) => at > 0 && time < timed[at - 1]!.time);
-    if (back < 0) return rows.map(together);
+    const reversalIndex = timed.findIndex(({ time }, at) => at > 0 && time < timed[at - 1]!.time);
+    if (reversalIndex < 0) return rows.map(inSameProcess);
     throw this.#formatError(
-      timed[back]!.line,
-      `time runs backwards here, to ${timed[back]!.time}, and the ops cannot be sorted by it: some have none (line ${first ?? rows.find(({ time }) => time === undefined)!.line})`,
+      timed[reversalIndex]!.line,
+      `time runs backwards here, to ${timed[reversalIndex]!.time}, and the ops cannot be sorted by it: some have none (line ${first ?? rows.find(({ time }) => time === undefined)!.line})`,
     );
   }
 
@@ -131,11 +131,11 @@ export class Order {
       this.#time = Math.max(this.#time, this.#clock.sinceStart(time));
     }
     this.#nextIndex = index + 1;
-    const known: Partial<Op> = op;
-    if (known.index === index && known.time === this.#time) return this.#emit(op as Op, line);
+    const opFields: Partial<Op> = op;
+    if (opFields.index === index && opFields.time === this.#time) return this.#emit(op as Op, line);
     const { process, type, f, key, value, node, error } = op;
-    const placed = createOp(index, this.#time, process, type, f, key, value, node, error);
-    this.#emit(op.final ? { ...placed, final: true } : placed, line);
+    const indexedOp = createOp(index, this.#time, process, type, f, key, value, node, error);
+    this.#emit(op.final ? { ...indexedOp, final: true } : indexedOp, line);
   }
 
   /** Returns the average interval between the buffered ops. */

@@ -18,7 +18,7 @@ export function parseValue(text: string): Json | undefined {
     const value = exactJson(reader.form());
     const hasBareWord =
       JSON.stringify(value).includes('{"#symbol":') || unwrapTag(value, '#char') !== undefined;
-    return reader.next() === undefined && !hasBareWord ? value : undefined;
+    return reader.peekCharacter() === undefined && !hasBareWord ? value : undefined;
   } catch (error) {
     if (error instanceof FormError) return undefined;
     throw error;

@@ -31,7 +31,7 @@ export interface ParserOptions {
   readonly isWrittenByRun: boolean;
   /** `line` is the 1-based line on which the op starts. */
   readonly emit: (op: Op, line: number) => void;
-  readonly onTorn: (torn: TornLine) => void;
+  readonly onTorn: (tornLine: TornLine) => void;
   /** Called with a description of each normalization, such as sorting lines or renumbering clients. */
   readonly onChange: (change: string) => void;
 }

@@ -67,15 +67,15 @@ export class Records {
     if (typeof record !== 'object' || record === null || Array.isArray(record))
       throw new FieldError(`expected an op: an object, but found ${excerpt(record)}`);
     const members = new Members(record as { readonly [name: string]: Json });
-    const { times } = members;
+    const { startAndEnd } = members;
     if (
-      times !== undefined &&
+      startAndEnd !== undefined &&
       !this.#calls.hasBegun &&
-      (times[1] !== undefined || this.#isUnfinished(members))
+      (startAndEnd[1] !== undefined || this.#isUnfinished(members))
     ) {
       if (this.order.hasEmittedOps)
         throw new FieldError('expected an op as before, but found a whole operation');
-      this.#operations.push(members, times, line);
+      this.#operations.push(members, startAndEnd, line);
       return;
     }
     if (this.#hasEvents) return this.#pushOp(members, line);
@@ -105,7 +105,7 @@ export class Records {
     this.#hasEvents = true;
     const source = this.#options.key;
     const key = source.from === 'member' ? members.key(source.name) : undefined;
-    const op = this.#opMaker.make({
+    const op = this.#opMaker.createOp({
       process: members.get('process'),
       type: members.get('type'),
       f: members.get('f'),
@@ -113,7 +113,7 @@ export class Records {
       value: members.value(),
       node: members.get('node'),
       error: members.get('error'),
-      final: FINAL_FLAGS.some((name) => members.valueByName(name) === true),
+      isFinal: FINAL_FLAGS.some((name) => members.valueByName(name) === true),
     });
     const index = parseIndex(members.get('index'));
     this.order.push(op, index, parseMoment(members.get('time')), line);

@@ -130,11 +130,11 @@ test.each(Object.keys(formats))(
   'the format %s gives the same ops however the file is encoded',
   async (name) => {
     await fc.assert(
-      fc.asyncProperty(history, fc.constantFrom(...Object.keys(encodings)), async (rows, way) => {
+      fc.asyncProperty(history, fc.constantFrom(...Object.keys(encodings)), async (rows, variant) => {
         const expected = rows.map(({ process, type, f, value }, at) =>
           [at, process, type, f, value ?? '-'].join(' '),
         );
-        expect(await read(encodings[way]!(formats[name]!(rows)))).toEqual(expected);
+        expect(await read(encodings[variant]!(formats[name]!(rows)))).toEqual(expected);
       }),
       { numRuns: caseCount(40) },
     );

@@ -21,10 +21,10 @@ export class Utf8 {
     try {
       return bytes === undefined ? this.#decoder.decode() : this.#decoder.decode(bytes, { stream: true });
     } catch {
-      const where = bytes === undefined ? line : line + linesBeforeInvalidByte(bytes);
+      const errorLine = bytes === undefined ? line : line + linesBeforeInvalidByte(bytes);
       throw new HistoryFormatError(
         this.#file,
-        where,
+        errorLine,
         1,
         'expected UTF-8 on this line or the next: save the file as UTF-8',
       );

@@ -95,14 +95,15 @@ export class CachedStringReader {
     if (buffer[at] !== QUOTE) return undefined;
     this.end = at + 1;
     const slot = Math.imul(hash, 0x9e3779b1) >>> this.#hashShift;
-    const known = this.#texts[slot]!;
+    const cached = this.#texts[slot]!;
     const length = at - from;
-    let same = 0;
-    if (known.length === length)
-      while (same < length && known.charCodeAt(same) === buffer[from + same]) same++;
-    if (same < length) return this.#addToCache(buffer.toString('latin1', from, at), slot, 0, 0);
+    let matchingLength = 0;
+    if (cached.length === length)
+      while (matchingLength < length && cached.charCodeAt(matchingLength) === buffer[from + matchingLength])
+        matchingLength++;
+    if (matchingLength < length) return this.#addToCache(buffer.toString('latin1', from, at), slot, 0, 0);
     this.isNew = false;
-    return known;
+    return cached;
   }
 
   #addToCache(read: string, slot: number, low: number, high: number): string | undefined {

@@ -32,13 +32,13 @@ export function orderTiedRows<Row extends { readonly op: Pick<Op, 'process' | 't
     if (ops.some(({ op }, at) => at > 0 && op.type === 'invoke')) both.push(ops);
     else for (const row of ops) (row.op.type === 'invoke' ? first : last).push(row);
   }
-  const together = (row: Row): TiedRow<Row> => ({ row, needsOwnProcess: false });
-  if (both.length <= 1) return [...first, ...both.flat(), ...last].map(together);
-  const begun = both.flatMap((ops) =>
+  const inSameProcess = (row: Row): TiedRow<Row> => ({ row, needsOwnProcess: false });
+  if (both.length <= 1) return [...first, ...both.flat(), ...last].map(inSameProcess);
+  const invocations = both.flatMap((ops) =>
     ops.flatMap((row, at) => (row.op.type === 'invoke' ? [{ row, needsOwnProcess: at > 0 }] : [])),
   );
   const ended = both.flatMap((ops) => ops.filter(({ op }) => op.type !== 'invoke'));
-  return [...first.map(together), ...begun, ...[...ended, ...last].map(together)];
+  return [...first.map(inSameProcess), ...invocations, ...[...ended, ...last].map(inSameProcess)];
 }
 
 /** Interleaves a client's invocations and completions, since a client runs one operation at a time. */

@@ -4,7 +4,7 @@ import { maskNumbers } from './file-pattern.ts';
 import { operationText, type FileOperation } from './moment.ts';
 
 /** Longest recorded sequence. Later operations are only counted. */
-const MAX_LENGTH = 50_000;
+const MAX_SEQUENCE_LENGTH = 50_000;
 /** Most kinds that are recorded, for programs that generate random file names. */
 const MAX_KINDS = 1000;
 
@@ -36,15 +36,15 @@ export class FileTracer {
   add({ operation, file, to }: FileOperation, ms: number): void {
     const kind = { operation, file: maskNumbers(file), ...(to !== undefined && { to: maskNumbers(to) }) };
     const text = operationText(kind);
-    let known = this.#kinds.get(text);
-    if (known === undefined) {
+    let existing = this.#kinds.get(text);
+    if (existing === undefined) {
       if (this.#kinds.size === MAX_KINDS) return;
-      known = { index: this.#kinds.size, kind, count: 0 };
-      this.#kinds.set(text, known);
+      existing = { index: this.#kinds.size, kind, count: 0 };
+      this.#kinds.set(text, existing);
     }
-    known.count++;
-    if (this.#sequence.length === MAX_LENGTH) return;
-    this.#sequence.push(known.index);
+    existing.count++;
+    if (this.#sequence.length === MAX_SEQUENCE_LENGTH) return;
+    this.#sequence.push(existing.index);
     this.#times.push(Math.round(ms));
   }
 

@@ -30,8 +30,8 @@ export class MomentMatcher {
    * Call with `before` when the node requests an operation, and with `after` when the operation has succeeded. Returns
    * true once, at the moment.
    */
-  observe(when: Moment['when'], operation: FileOperation): boolean {
-    if (when !== this.#when) return false;
+  observe(phase: Moment['when'], operation: FileOperation): boolean {
+    if (phase !== this.#when) return false;
     const isMatch =
       this.#matches(operation) &&
       this.#recentOperations.length === this.#precedingPredicates.length &&
@@ -44,11 +44,11 @@ export class MomentMatcher {
   }
 }
 
-function predicateOf(wanted: Pick<Moment, 'operation' | 'file' | 'to'>): OperationPredicate {
-  const isFile = filePattern(wanted.file ?? '*');
-  const isDestination = wanted.to === undefined ? undefined : filePattern(wanted.to);
+function predicateOf(criteria: Pick<Moment, 'operation' | 'file' | 'to'>): OperationPredicate {
+  const isFile = filePattern(criteria.file ?? '*');
+  const isDestination = criteria.to === undefined ? undefined : filePattern(criteria.to);
   return ({ operation, file, to }) => {
-    if (operation !== wanted.operation) return false;
+    if (operation !== criteria.operation) return false;
     if (to === undefined) return isFile(file);
     return isDestination === undefined ? isFile(file) || isFile(to) : isFile(file) && isDestination(to);
   };

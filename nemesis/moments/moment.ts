@@ -71,7 +71,7 @@ export function operationText({ operation, file, to }: Pick<Moment, 'operation' 
 /** The inverse of `operationText`. Returns undefined if `text` does not have that form. */
 export function parseOperation(text: string): FileOperation | undefined {
   const [, name, rest] = /^(\w+) (.+)$/.exec(text) ?? [];
-  const operation = FILE_OPERATIONS.find((known) => known === name);
+  const operation = FILE_OPERATIONS.find((knownName) => knownName === name);
   if (operation === undefined || rest === undefined) return undefined;
   const [, file, to] = (operation === 'rename' && /^(.+?) to (.+)$/.exec(rest)) || [];
   return file === undefined || to === undefined ? { operation, file: rest } : { operation, file, to };

@@ -20,14 +20,14 @@ export class Occurrences {
   }
 
   /** Resolves with the first node to reach `moment`, or with undefined if `signal` aborts first. */
-  next({ nth = 1, node: wanted }: Moment, signal: AbortSignal): Promise<HeldNode | undefined> {
+  waitForMoment({ nth = 1, node: wanted }: Moment, signal: AbortSignal): Promise<HeldNode | undefined> {
     const before = new Map(this.#counts);
     return new Promise((resolve) => {
       if (signal.aborted) return resolve(undefined);
-      const finish = (held?: HeldNode): void => {
+      const finish = (heldNode?: HeldNode): void => {
         this.#listeners.delete(listener);
         signal.removeEventListener('abort', abort);
-        resolve(held);
+        resolve(heldNode);
       };
       const abort = (): void => finish();
       const listener = (node: NodeId): void => {

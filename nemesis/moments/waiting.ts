@@ -8,7 +8,7 @@ import type { Occurrences } from './occurrences.ts';
 import { nextStatusChange, type StatusSource } from './status-changes.ts';
 
 /** The maximum number of operation kinds listed in the message about a moment that no node reached. */
-const MAX_LISTED = 30;
+const MAX_LISTED_KINDS = 30;
 
 export interface MomentSources extends StatusSource {
   /** Acknowledged writes. */
@@ -25,8 +25,8 @@ export async function waitFor(
   isUrgent = false,
 ): Promise<HeldNode | undefined> {
   const { operation } = moment;
-  if (operation === 'reply') return sources.replies?.next(moment, signal);
-  if (operation === 'action') return sources.actions.next(moment, signal);
+  if (operation === 'reply') return sources.replies?.waitForMoment(moment, signal);
+  if (operation === 'action') return sources.actions.waitForMoment(moment, signal);
   if (operation === 'role-change' || operation === 'term-change')
     return nextStatusChange(moment, sources, signal);
   return sources.host.holdAt?.(moment, signal, isUrgent);
@@ -47,8 +47,8 @@ export async function unreachedMomentText(moment: Moment, { host, replies }: Mom
     ...kindsOf(Object.fromEntries(Object.entries(traces).filter(([node]) => isCounted(node)))),
     ...(acknowledged.length > 0 ? [{ operation: 'reply' as const, count: Math.max(...acknowledged) }] : []),
   ].sort((a, b) => Number(b.operation === moment.operation) - Number(a.operation === moment.operation));
-  const listed = seen.slice(0, MAX_LISTED).map((kind) => `${operationText(kind)} (${kind.count}×)`);
-  if (seen.length > MAX_LISTED) listed.push(`${seen.length - MAX_LISTED} more`);
+  const listed = seen.slice(0, MAX_LISTED_KINDS).map((kind) => `${operationText(kind)} (${kind.count}×)`);
+  if (seen.length > MAX_LISTED_KINDS) listed.push(`${seen.length - MAX_LISTED_KINDS} more`);
   const others = listed.length === 0 ? 'no other moment came' : `these moments came: ${listed.join(', ')}`;
   return `the moment "${momentText(moment)}" never came; ${others}`;
 }
@@ -57,12 +57,12 @@ export async function unreachedMomentText(moment: Moment, { host, replies }: Mom
  * Wraps `host` so that a node suspended at a moment is released if it cannot report its status. Otherwise a fault that
  * targets a role would not find the node.
  */
-export function releaseIfUnresponsive(host: NemesisHost, held: HeldNode): NemesisHost {
+export function releaseIfUnresponsive(host: NemesisHost, heldNode: HeldNode): NemesisHost {
   return {
     ...host,
     async status(node, timeout) {
       const status = await host.status(node, timeout);
-      if (status === undefined && node === held.node) await held.release();
+      if (status === undefined && node === heldNode.node) await heldNode.release();
       return status;
     },
   };

@@ -36,7 +36,7 @@ type HostChange =
   | 'flip';
 
 interface LinkState {
-  cut: CutMode | undefined;
+  cutMode: CutMode | undefined;
   /** Start time of the current cut, in ms. */
   cutSince: number;
   cutDurationMs: number;
@@ -52,7 +52,7 @@ interface DiskState {
   /** The time up to which the counters have been updated. */
   countedUntil: number;
   counters: DiskCounters;
-  damaged: boolean;
+  isDamaged: boolean;
 }
 
 export class MemoryHost implements NemesisHost {
@@ -82,7 +82,7 @@ export class MemoryHost implements NemesisHost {
   readonly #clock: VirtualClock;
   readonly #states = new Map<NodeId, NodeState>();
   readonly #links = new Map<string, LinkState>();
-  readonly #skews = new Map<NodeId, Skew & { readonly since: number }>();
+  readonly #skews = new Map<NodeId, Skew & { readonly startTime: number }>();
   readonly #disks = new Map<NodeId, DiskState>();
   readonly #listeners = new Map<string, Set<(node: NodeId) => void>>();
 
@@ -95,7 +95,7 @@ export class MemoryHost implements NemesisHost {
         activeFault: null,
         countedUntil: 0,
         counters: { syncs: 0, slowed: 0, failed: 0 },
-        damaged: false,
+        isDamaged: false,
       });
     }
     const ends = [CLIENTS, ...this.nodes];
@@ -103,7 +103,7 @@ export class MemoryHost implements NemesisHost {
       for (const to of ends) {
         if (from !== to) {
           this.#links.set(`${from}→${to}`, {
-            cut: undefined,
+            cutMode: undefined,
             cutSince: 0,
             cutDurationMs: 0,
             shape: null,
@@ -119,8 +119,8 @@ export class MemoryHost implements NemesisHost {
   cut(links: readonly Link[], mode: CutMode): Promise<void> {
     return this.#applyChange('cut', `${textOf(links)} ${mode}`, () => {
       for (const state of this.#statesOf(links)) {
-        if (state.cut === undefined) state.cutSince = this.#clock.now();
-        state.cut = mode;
+        if (state.cutMode === undefined) state.cutSince = this.#clock.now();
+        state.cutMode = mode;
       }
     });
   }
@@ -128,9 +128,9 @@ export class MemoryHost implements NemesisHost {
   heal(links: readonly Link[]): Promise<void> {
     return this.#applyChange('heal', textOf(links), () => {
       for (const state of this.#statesOf(links)) {
-        if (state.cut === undefined) continue;
+        if (state.cutMode === undefined) continue;
         state.cutDurationMs += this.#clock.now() - state.cutSince;
-        state.cut = undefined;
+        state.cutMode = undefined;
       }
     });
   }
@@ -152,13 +152,13 @@ export class MemoryHost implements NemesisHost {
     const now = this.#clock.now();
     return this.#statesOf(links).map(
       ({
-        cut,
+        cutMode,
         cutSince,
         cutDurationMs: cutFor,
         packetFaultSince: mangledSince,
         packetFaultDurationMs: mangledFor,
       }) => {
-        const lost = this.leaksCutLinks ? 0 : cutFor + (cut === undefined ? 0 : now - cutSince);
+        const lost = this.leaksCutLinks ? 0 : cutFor + (cutMode === undefined ? 0 : now - cutSince);
         const mangled = mangledFor + (mangledSince === undefined ? 0 : now - mangledSince);
         return { offered: now, delivered: now - lost, mangled: this.ignoresFaults ? 0 : mangled };
       },
@@ -187,7 +187,7 @@ export class MemoryHost implements NemesisHost {
       const state = this.state(node);
       if (state !== 'down' && state !== 'halted') throw new Error(`can't restart ${node}: it is ${state}`);
       this.#countSyncs(node);
-      this.#states.set(node, this.#disks.get(node)!.damaged && !this.survivesDiskFaults ? 'halted' : 'up');
+      this.#states.set(node, this.#disks.get(node)!.isDamaged && !this.survivesDiskFaults ? 'halted' : 'up');
       if (this.state(node) === 'halted') throw new Error(`${node} failed to start`);
       this.#sync(node);
     });
@@ -196,7 +196,7 @@ export class MemoryHost implements NemesisHost {
   skew(node: NodeId, skew: Skew | null): Promise<void> {
     const set = (): void => {
       if (skew === null) this.#skews.delete(node);
-      else this.#skews.set(node, { ...skew, since: this.#clock.now() });
+      else this.#skews.set(node, { ...skew, startTime: this.#clock.now() });
     };
     return this.#applyChange('skew', node, set, ` ${JSON.stringify(skew)}`);
   }
@@ -206,16 +206,16 @@ export class MemoryHost implements NemesisHost {
     if (this.state(node) !== 'up') return undefined;
     const skew = this.#skews.get(node);
     if (skew === undefined || this.ignoresFaults) return 0;
-    return skew.offset + (skew.rate - 1) * (this.#clock.now() - skew.since);
+    return skew.offset + (skew.rate - 1) * (this.#clock.now() - skew.startTime);
   }
 
-  trouble(node: NodeId, trouble: DiskFault | null): Promise<void> {
+  trouble(node: NodeId, diskFault: DiskFault | null): Promise<void> {
     const set = (): void => {
       this.#countSyncs(node);
-      this.#disks.get(node)!.activeFault = trouble;
+      this.#disks.get(node)!.activeFault = diskFault;
       this.#sync(node);
     };
-    return this.#applyChange('trouble', node, set, ` ${trouble?.kind ?? 'none'}`);
+    return this.#applyChange('trouble', node, set, ` ${diskFault?.kind ?? 'none'}`);
   }
 
   async diskCounters(node: NodeId): Promise<DiskCounters> {
@@ -224,15 +224,15 @@ export class MemoryHost implements NemesisHost {
     return this.#disks.get(node)!.counters;
   }
 
-  async flip(node: NodeId, where: number): Promise<{ file: string; offset: number } | undefined> {
+  async flip(node: NodeId, relativePosition: number): Promise<{ file: string; offset: number } | undefined> {
     await this.#applyChange('flip', node, () => {
       const state = this.state(node);
       if (state !== 'down' && state !== 'halted')
         throw new Error(`can't flip a bit of ${node}: it is ${state}`);
     });
     if (this.nodesWithoutData.has(node)) return undefined;
-    this.#disks.get(node)!.damaged = true;
-    return { file: 'log', offset: Math.floor(where * 1000) };
+    this.#disks.get(node)!.isDamaged = true;
+    return { file: 'log', offset: Math.floor(relativePosition * 1000) };
   }
 
   state(node: NodeId): NodeState {
@@ -285,8 +285,8 @@ export class MemoryHost implements NemesisHost {
   /** Lists the current faults, such as `n1→n2 stall` or `n3 paused`. Empty if everything is healed. */
   activeFaults(): string[] {
     const broken: string[] = [];
-    for (const [link, { cut, shape }] of this.#links) {
-      if (cut !== undefined) broken.push(`${link} ${cut}`);
+    for (const [link, { cutMode, shape }] of this.#links) {
+      if (cutMode !== undefined) broken.push(`${link} ${cutMode}`);
       if (shape !== null)
         broken.push(`${link} +${shape.delay}${(shape.loss ?? 0) > 0 ? ` loss ${shape.loss}` : ''}`);
     }
@@ -295,14 +295,14 @@ export class MemoryHost implements NemesisHost {
       if (activeFault !== null) broken.push(`${node} ${activeFault.kind}`);
     for (const [node, state] of this.#states) {
       // Corrupt data cannot be restored, so a node that halted on it may stay down.
-      const isLost = state === 'halted' && this.#disks.get(node)!.damaged;
+      const isLost = state === 'halted' && this.#disks.get(node)!.isDamaged;
       if (state !== 'up' && !isLost) broken.push(`${node} ${state}`);
     }
     return broken;
   }
 
   cuts(): string[] {
-    return [...this.#links].filter(([, { cut }]) => cut !== undefined).map(([link]) => link);
+    return [...this.#links].filter(([, { cutMode }]) => cutMode !== undefined).map(([link]) => link);
   }
 
   #transition(change: HostChange, node: NodeId, from: readonly NodeState[], to: NodeState): Promise<void> {
@@ -341,16 +341,16 @@ export class MemoryHost implements NemesisHost {
     };
   }
 
-  async #applyChange(change: HostChange, what: string, make: () => void, more = ''): Promise<void> {
+  async #applyChange(change: HostChange, target: string, make: () => void, suffix = ''): Promise<void> {
     await this.#clock.sleep(1);
-    this.#refuse(change, what);
+    this.#refuse(change, target);
     if (this.hangingChanges.has(change)) await new Promise(() => undefined);
     make();
-    this.log.push(`${this.#clock.now()} ${change} ${what}${more}`);
+    this.log.push(`${this.#clock.now()} ${change} ${target}${suffix}`);
   }
 
-  #refuse(change: HostChange, what: string): void {
-    for (const name of [change, `${change} ${what}`]) {
+  #refuse(change: HostChange, target: string): void {
+    for (const name of [change, `${change} ${target}`]) {
       const left = this.failingChanges.get(name) ?? 0;
       if (left === 0) continue;
       this.failingChanges.set(name, left - 1);

@@ -10,22 +10,22 @@ import { MemoryHost } from './memory-host.ts';
 import { VirtualClock } from './virtual-clock.ts';
 
 export const fixedSpan = (ms: number): Span => ({ min: ms, max: ms });
-export const clockTiming = (every: number, length: number, after?: number): Timing => ({
+export const clockTiming = (interval: number, length: number, after?: number): Timing => ({
   kind: 'clock',
-  every: fixedSpan(every),
+  every: fixedSpan(interval),
   for: fixedSpan(length),
   after,
 });
 export const partitionEntry = (
   timing: Timing,
-  more: Partial<Extract<NemesisEntry, { fault: 'partition' }>> = {},
+  overrides: Partial<Extract<NemesisEntry, { fault: 'partition' }>> = {},
 ): NemesisEntry => ({
   fault: 'partition',
   shape: 'one',
   direction: 'both',
   mode: 'stall',
   timing,
-  ...more,
+  ...overrides,
 });
 export const halvesPartition = (timing: Timing): NemesisEntry =>
   partitionEntry(timing, { shape: 'random-halves' });
@@ -45,10 +45,14 @@ export const shutdownEntry = (node: string, timing: Timing): NemesisEntry => ({
   timing,
 });
 
-export const diskEntry = (node: string, trouble: 'slow' | 'fail' | 'full', timing: Timing): NemesisEntry => ({
+export const diskEntry = (
+  node: string,
+  faultKind: 'slow' | 'fail' | 'full',
+  timing: Timing,
+): NemesisEntry => ({
   fault: 'disk',
   target: { node },
-  ...(trouble === 'slow' ? { trouble, delay: 50 } : { trouble }),
+  ...(faultKind === 'slow' ? { trouble: faultKind, delay: 50 } : { trouble: faultKind }),
   timing,
 });
 export const flipEntry = (target: Target, timing: Timing): NemesisEntry => ({
@@ -72,7 +76,7 @@ export class NemesisFixture {
   get context(): NemesisContext {
     return {
       host: this.host,
-      clients: { count: 0, hold: () => expect.unreachable('a scene has no clients') },
+      clients: { count: 0, holdClients: () => expect.unreachable('a scene has no clients') },
       time: this.time,
       clock: this.clock,
       signal: this.abort.signal,

@@ -27,15 +27,15 @@ export function isBytes(text: string): boolean {
 }
 
 export function concatenate(pieces: readonly Uint8Array[]): Uint8Array {
-  const [only] = pieces;
-  if (only !== undefined && pieces.length === 1) return only;
-  const whole = new Uint8Array(pieces.reduce((length, piece) => length + piece.length, 0));
+  const [firstPiece] = pieces;
+  if (firstPiece !== undefined && pieces.length === 1) return firstPiece;
+  const result = new Uint8Array(pieces.reduce((length, piece) => length + piece.length, 0));
   let at = 0;
   for (const piece of pieces) {
-    whole.set(piece, at);
+    result.set(piece, at);
     at += piece.length;
   }
-  return whole;
+  return result;
 }
 
 export function areBytesEqual(a: Uint8Array, b: Uint8Array): boolean {

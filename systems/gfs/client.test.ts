@@ -24,18 +24,19 @@ const OK_RESPONSE: Message = { ok: 0 };
 function runScript(script: Script, invocation: Invocation) {
   const queue = new EventQueue();
   const timeline = new VirtualTimeline(queue);
-  const asked: { readonly node: string; readonly body: Message }[] = [];
+  const requests: { readonly node: string; readonly body: Message }[] = [];
   const env: ClientEnv = {
     nodes: ['n1', 'n2', 'n3'],
     now: () => timeline.now(),
-    after: (delay, fire) => timeline.after(delay, fire),
+    after: (delay, fire) => timeline.setTimer(delay, fire),
     random: () => 0,
     request: (node, body, timeout, done) => {
-      const answer = script[Math.min(asked.length, script.length - 1)]!;
-      asked.push({ node, body });
-      if (answer === NO_RESPONSE) timeline.after(timeout, () => done({ kind: 'no-answer', why: 'timeout' }));
-      else if (answer === NOT_SENT) timeline.after(1, () => done({ kind: 'not-sent' }));
-      else timeline.after(1, () => done({ kind: 'reply', body: answer }));
+      const answer = script[Math.min(requests.length, script.length - 1)]!;
+      requests.push({ node, body });
+      if (answer === NO_RESPONSE)
+        timeline.setTimer(timeout, () => done({ kind: 'no-answer', why: 'timeout' }));
+      else if (answer === NOT_SENT) timeline.setTimer(1, () => done({ kind: 'not-sent' }));
+      else timeline.setTimer(1, () => done({ kind: 'reply', body: answer }));
     },
   };
   const completions: Completion[] = [];
@@ -43,7 +44,7 @@ function runScript(script: Script, invocation: Invocation) {
   client.invoke(invocation, 450, (completion) => completions.push(completion));
   queue.run(2000);
   expect(completions).toHaveLength(1);
-  return { completion: completions[0]!, asked };
+  return { completion: completions[0]!, asked: requests };
 }
 
 const WRITE: Invocation = { f: 'write', key: '/a', value: { offset: 3, data: 'text' } };
@@ -145,10 +146,10 @@ test('closing the GFS client completes each pending operation exactly once', () 
   const env: ClientEnv = {
     nodes: ['n1'],
     now: () => timeline.now(),
-    after: (delay, fire) => timeline.after(delay, fire),
+    after: (delay, fire) => timeline.setTimer(delay, fire),
     random: () => 0,
     request: (_node, _body, timeout, done) =>
-      void timeline.after(timeout, () => done({ kind: 'no-answer', why: 'timeout' })),
+      void timeline.setTimer(timeout, () => done({ kind: 'no-answer', why: 'timeout' })),
   };
   const completions: Completion[] = [];
   const client = new GfsClient(env, settingsFrom({}), new Set());

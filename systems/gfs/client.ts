@@ -152,10 +152,11 @@ export class GfsClient implements Client {
   }
 
   #stat(operation: Operation, path: string): void {
-    const again = (): void => operation.retry(() => this.#stat(operation, path));
-    const none = (): void => operation.finish({ type: 'ok', value: null, node: MASTER });
+    const retry = (): void => operation.retry(() => this.#stat(operation, path));
+    const finishWithNull = (): void => operation.finish({ type: 'ok', value: null, node: MASTER });
     const last = { path, index: -1, isForWriting: false, create: false };
-    const find = (then: (last: Location) => void): void => this.#locator.locate(operation, last, then, none);
+    const find = (callback: (last: Location) => void): void =>
+      this.#locator.locate(operation, last, callback, finishWithNull);
     find(({ count, index, handle, ...place }) => {
       const found = (length: number, node: NodeId): void =>
         operation.finish({ type: 'ok', value: { length }, node });
@@ -166,12 +167,12 @@ export class GfsClient implements Client {
         extendObject(place, { count, index, handle }),
         0,
         0,
-        again,
+        retry,
         ({ length }, node) => {
           const total = index * this.#settings.chunkSize + length;
-          if (!this.#settings.strong) return found(total, node);
+          if (!this.#settings.isStronglyConsistent) return found(total, node);
           // The length is valid only if no chunk was added while the last chunk was being read.
-          find((now) => (now.count === count ? found(total, node) : again()));
+          find((now) => (now.count === count ? found(total, node) : retry()));
         },
       );
     });
@@ -182,48 +183,48 @@ export class GfsClient implements Client {
     { path, create }: TargetFile,
     from: number,
     length: number,
-    then: (content: Uint8Array, node: NodeId) => void,
+    callback: (content: Uint8Array, node: NodeId) => void,
   ): void {
     const { chunkSize } = this.#settings;
     const to = from + length;
     const first = from % chunkSize;
     let answered: NodeId = MASTER;
     const content: Uint8Array[] = [];
-    const finish = (): void => then(concatenate(content), answered);
+    const finish = (): void => callback(concatenate(content), answered);
     const next = (at: number): void => {
       if (at >= to) return finish();
       const index = Math.floor(at / chunkSize);
-      const within = at % chunkSize;
-      const wanted = Math.min(to - at, chunkSize - within, MAX_PIECE_BYTES);
-      const again = (): void => operation.retry(() => next(at));
+      const offsetInChunk = at % chunkSize;
+      const requestedLength = Math.min(to - at, chunkSize - offsetInChunk, MAX_PIECE_BYTES);
+      const retry = (): void => operation.retry(() => next(at));
       const keep = (data: Uint8Array): void => void content.push(data);
       const short = (data: Uint8Array, count: number): void => {
         keep(data);
         // A short chunk is the end of the file if it is the last chunk, and a hole otherwise.
         if (index >= count - 1) return finish();
-        keep(new Uint8Array(wanted - data.length));
-        next(at + wanted);
+        keep(new Uint8Array(requestedLength - data.length));
+        next(at + requestedLength);
       };
-      const which = { path, index, isForWriting: false, create };
-      this.#locator.locate(operation, which, ({ count, handle, ...place }) => {
+      const lookup = { path, index, isForWriting: false, create };
+      this.#locator.locate(operation, lookup, ({ count, handle, ...place }) => {
         if (handle === null) return short(EMPTY_BYTES, count);
         const isWrong = this.#bugs.has('split-read-wrong-offset') && at > from;
-        const offset = isWrong ? first : within;
+        const offset = isWrong ? first : offsetInChunk;
         this.#readPiece(
           operation,
           path,
           extendObject(place, { count, handle }),
           offset,
-          wanted,
-          again,
+          requestedLength,
+          retry,
           ({ data }, node) => {
             answered = node;
-            if (data.length >= wanted) {
+            if (data.length >= requestedLength) {
               keep(data);
-              return next(at + wanted);
+              return next(at + requestedLength);
             }
             this.#locator.forget(path, index);
-            this.#locator.locate(operation, which, (now) => short(data, now.count));
+            this.#locator.locate(operation, lookup, (now) => short(data, now.count));
           },
         );
       });
@@ -236,7 +237,7 @@ export class GfsClient implements Client {
    * chunk on, reading is sequential and stops at the first chunk that is not full.
    */
   #readRecords(operation: Operation, path: string, create: boolean): void {
-    const { chunkSize, strong } = this.#settings;
+    const { chunkSize, isStronglyConsistent } = this.#settings;
     const found: (readonly Json[])[] = [];
     const keep = (index: number, content: Uint8Array): void => {
       const base = index * chunkSize;
@@ -246,29 +247,29 @@ export class GfsClient implements Client {
     this.#locator.locate(operation, last, ({ count }) => {
       const onward = (index: number): void => {
         this.#readChunk(operation, path, create, index, [], (content, node) => {
-          const isEnd = content === undefined || (strong && content.length < chunkSize);
+          const isEnd = content === undefined || (isStronglyConsistent && content.length < chunkSize);
           if (content !== undefined) keep(index, content);
           if (isEnd) operation.finish({ type: 'ok', value: found.flat(), node });
           else onward(index + 1);
         });
       };
-      let begun = 0;
+      let startedCount = 0;
       let ended = 0;
       const begin = (): void => {
-        const index = begun++;
+        const index = startedCount++;
         this.#readChunk(operation, path, create, index, [], (content = EMPTY_BYTES) => {
           keep(index, content);
           if (++ended === count - 1) onward(count - 1);
-          else if (begun < count - 1) begin();
+          else if (startedCount < count - 1) begin();
         });
       };
       if (count < 2) onward(0);
-      else while (begun < Math.min(count - 1, MAX_CONCURRENT_READS)) begin();
+      else while (startedCount < Math.min(count - 1, MAX_CONCURRENT_READS)) begin();
     });
   }
 
   /**
-   * Reads a whole chunk, continuing after the pieces in `known`. Passes undefined to `then` if the file has no such
+   * Reads a whole chunk, continuing after the pieces in `readPieces`. Passes undefined to `callback` if the file has no such
    * chunk.
    */
   #readChunk(
@@ -276,22 +277,23 @@ export class GfsClient implements Client {
     path: string,
     create: boolean,
     index: number,
-    known: readonly Uint8Array[],
-    then: (content: Uint8Array | undefined, node: NodeId) => void,
+    readPieces: readonly Uint8Array[],
+    callback: (content: Uint8Array | undefined, node: NodeId) => void,
   ): void {
     const { chunkSize } = this.#settings;
-    const again = (): void =>
-      operation.retry(() => this.#readChunk(operation, path, create, index, known, then));
-    const which = { path, index, isForWriting: false, create };
-    this.#locator.locate(operation, which, ({ count, handle, ...place }) => {
-      if (handle === null) return then(index < count ? EMPTY_BYTES : undefined, MASTER);
-      const offset = known.reduce((length, piece) => length + piece.length, 0);
-      const wanted = Math.min(chunkSize - offset, MAX_PIECE_BYTES);
+    const retry = (): void =>
+      operation.retry(() => this.#readChunk(operation, path, create, index, readPieces, callback));
+    const lookup = { path, index, isForWriting: false, create };
+    this.#locator.locate(operation, lookup, ({ count, handle, ...place }) => {
+      if (handle === null) return callback(index < count ? EMPTY_BYTES : undefined, MASTER);
+      const offset = readPieces.reduce((length, piece) => length + piece.length, 0);
+      const requestedLength = Math.min(chunkSize - offset, MAX_PIECE_BYTES);
       const at = extendObject(place, { count, handle });
-      this.#readPiece(operation, path, at, offset, wanted, again, ({ data }, node) => {
-        const content = [...known, data];
-        if (data.length < wanted || offset + data.length === chunkSize) then(concatenate(content), node);
-        else this.#readChunk(operation, path, create, index, content, then);
+      this.#readPiece(operation, path, at, offset, requestedLength, retry, ({ data }, node) => {
+        const content = [...readPieces, data];
+        if (data.length < requestedLength || offset + data.length === chunkSize)
+          callback(concatenate(content), node);
+        else this.#readChunk(operation, path, create, index, content, callback);
       });
     });
   }
@@ -299,21 +301,21 @@ export class GfsClient implements Client {
   #readPiece(
     operation: Operation,
     path: string,
-    place: ChunkLocation,
+    chunkLocation: ChunkLocation,
     offset: number,
     length: number,
-    again: () => void,
-    then: (piece: ReadResponse, node: NodeId) => void,
+    retry: () => void,
+    callback: (piece: ReadResponse, node: NodeId) => void,
   ): void {
-    const { handle, version, primary, replicas, index } = place;
+    const { handle, version, primary, replicas, index } = chunkLocation;
     const any = replicas[Math.floor(this.#env.random('replica') * replicas.length)];
-    const node = this.#settings.strong ? primary : any;
-    if (node === null || node === undefined) return again();
+    const node = this.#settings.isStronglyConsistent ? primary : any;
+    if (node === null || node === undefined) return retry();
     operation.request(node, { f: 'read', handle, version, offset, length }, { matters: true }, (response) => {
       const piece = parseReadResponse(response);
-      if (piece !== undefined) return then(piece, node);
+      if (piece !== undefined) return callback(piece, node);
       this.#locator.forget(path, index);
-      again();
+      retry();
     });
   }
 }

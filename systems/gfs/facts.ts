@@ -32,31 +32,31 @@ export interface ChunkFacts {
 
 export function factsOfChunks(
   holdings: ChunkserverState,
-  served: ReadonlyMap<Handle, readonly Version[]>,
+  servedVersions: ReadonlyMap<Handle, readonly Version[]>,
 ): Json {
   const chunks = [...holdings.chunks.values()].slice(-MAX_CHUNKS).map((chunk): [string, Json] => {
     const {
       handle,
       version,
       lastBeginVersion: begunVersion,
-      isAwaitingContent: learning,
-      damaged,
+      isAwaitingContent,
+      isDamaged,
       commit,
       hash,
       length,
-      last,
+      lastSerial,
     } = chunk;
-    const { strong } = holdings.settings;
+    const { isStronglyConsistent } = holdings.settings;
     const facts: ChunkFacts & { readonly [name: string]: Json } = {
       version,
       begun: begunVersion,
-      whole: !learning && !damaged,
+      whole: !isAwaitingContent && !isDamaged,
       leads: holdings.primaries.get(handle)?.hasValidLease ?? false,
-      served: served.get(handle) ?? [],
+      served: servedVersions.get(handle) ?? [],
       commit,
-      hash: strong ? hash : 0,
+      hash: isStronglyConsistent ? hash : 0,
       length,
-      ...(strong && { last }),
+      ...(isStronglyConsistent && { last: lastSerial }),
     };
     return [String(handle), facts];
   });
@@ -78,12 +78,12 @@ export function parseReportedChunks(facts: Json | undefined): readonly ReportedC
 function parseChunkFacts(facts: Json | undefined): readonly ReportedChunk[] {
   const chunks = memberOf(facts, 'chunks');
   if (!isObject(chunks)) return [];
-  const told: ReportedChunk[] = [];
+  const reportedChunks: ReportedChunk[] = [];
   for (const [handle, chunk] of Object.entries(chunks)) {
     if (!isObject(chunk)) continue;
     const { version, begun, commit, length, whole, leads, served, hash, last } = chunk;
     if (!isNumber(version) || !isNumber(begun) || !isNumber(commit) || !isNumber(length)) continue;
-    told.push({
+    reportedChunks.push({
       handle,
       version,
       begun,
@@ -96,7 +96,7 @@ function parseChunkFacts(facts: Json | undefined): readonly ReportedChunk[] {
       ...(isNumber(last) && { last }),
     });
   }
-  return told;
+  return reportedChunks;
 }
 
 function isNumber(value: Json | undefined): value is number {

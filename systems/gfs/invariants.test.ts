@@ -50,7 +50,7 @@ const cases: readonly [
   broken: { readonly [name: string]: string },
 ][] = [
   [
-    'leases one after the other, each replica as far as it is',
+    'consecutive leases, with replicas at different positions',
     [
       [1, 'n2', { leads: true, served: [1], commit: 3, last: 4, hash: 9, length: 30 }],
       [1, 'n3', { commit: 3, last: 3, hash: 9, length: 30 }],
@@ -79,7 +79,7 @@ const cases: readonly [
     },
   ],
   [
-    'a word that is a little late',
+    'a slightly delayed status report',
     [
       [1, 'n2', { version: 2, begun: 2, leads: true }],
       [1.9, 'n3', { version: 1, leads: true }],
@@ -128,7 +128,7 @@ const cases: readonly [
     },
   ],
   [
-    'the same, seen the other way round, and across versions',
+    'a later primary without committed data, sampled in reverse order and across versions',
     [
       [1, 'n3', { version: 5, begun: 5, leads: true, commit: 2, last: 2 }],
       [2, 'n4', { version: 3, begun: 3, commit: 1, last: 1 }],
@@ -159,16 +159,16 @@ describe('violations of the GFS invariants', () => {
 
   test('the GFS invariants report how many replicas they compared', () => {
     const replicas = invariants.map((make) => make()).find(({ name }) => name === 'replicas-equal')!;
-    const say = (node: string, hash: number): void => {
+    const reportHash = (node: string, hash: number): void => {
       const chunk = { ...DEFAULT_FACTS, hash };
       const status = { role: '', term: 0, leader: null, logEnd: 0, commit: 0, applied: 0 };
       const facts = { chunks: { 7: chunk } };
       replicas.observe({ node, time: 0, index: 0, state: 'up', status: { ...status, facts } });
     };
-    say('n2', 5);
-    say('n2', 5);
+    reportHash('n2', 5);
+    reportHash('n2', 5);
     expect(replicas.compared).toBe(0);
-    say('n3', 5);
+    reportHash('n3', 5);
     expect(replicas.compared).toBe(1);
   });
 

@@ -53,9 +53,9 @@ class OneLeaseAtATime implements Invariant {
       if (latest === undefined || latest.version < version) {
         this.#latestLeases.set(handle, { version, node, time });
       } else if (latest.version > version && time - latest.time > MAX_STATUS_DELAY_NS) {
-        const late = ((time - latest.time) / 1e9).toFixed(2);
+        const delaySeconds = ((time - latest.time) / 1e9).toFixed(2);
         return {
-          what: `${node} holds a lease of chunk ${handle} in version ${version}, ${late} s after ${latest.node} held one in version ${latest.version}`,
+          what: `${node} holds a lease of chunk ${handle} in version ${version}, ${delaySeconds} s after ${latest.node} held one in version ${latest.version}`,
           nodes: [latest.node, node],
           evidence: { handle, leases: [{ ...latest }, { version, node, time }] },
         };
@@ -114,7 +114,7 @@ function nameReplicas(first: string, second: string): string {
 /** The progress observed in one version of a chunk. */
 interface ChunkProgress {
   /** The highest serial number that any replica reported as committed. */
-  committed: number;
+  committedSerial: number;
   committedBy: string;
   /** The lowest last serial number that the primary reported while it held the lease. */
   lowestLastSerial: number;
@@ -132,13 +132,13 @@ class CommittedSurvives implements Invariant {
       if (!whole || last === undefined) continue;
       const versions = this.#versionsOf(handle);
       const reached = versions.get(begun) ?? {
-        committed: 0,
+        committedSerial: 0,
         committedBy: node,
         lowestLastSerial: Infinity,
         primary: node,
       };
       versions.set(begun, reached);
-      if (commit > reached.committed) [reached.committed, reached.committedBy] = [commit, node];
+      if (commit > reached.committedSerial) [reached.committedSerial, reached.committedBy] = [commit, node];
       if (leads && begun === version && last < reached.lowestLastSerial) {
         [reached.lowestLastSerial, reached.primary] = [last, node];
       }
@@ -157,7 +157,7 @@ class CommittedSurvives implements Invariant {
 
 function findContradiction(handle: string, versions: ReadonlyMap<number, ChunkProgress>): Broken | undefined {
   let before: { readonly version: number; readonly committed: number; readonly by: string } | undefined;
-  for (const [version, { committed, committedBy, lowestLastSerial, primary }] of [...versions].sort(
+  for (const [version, { committedSerial, committedBy, lowestLastSerial, primary }] of [...versions].sort(
     ([a], [b]) => a - b,
   )) {
     if (before && lowestLastSerial < before.committed) {
@@ -167,7 +167,8 @@ function findContradiction(handle: string, versions: ReadonlyMap<number, ChunkPr
         evidence: { handle, earlier: { ...before }, later: { version, primary, last: lowestLastSerial } },
       };
     }
-    if (!before || committed > before.committed) before = { version, committed, by: committedBy };
+    if (!before || committedSerial > before.committed)
+      before = { version, committed: committedSerial, by: committedBy };
   }
   return undefined;
 }

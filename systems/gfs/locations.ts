@@ -12,7 +12,7 @@ export type ChunkLocation = Location & { readonly handle: number };
 export class Locations {
   readonly #cacheTtl: number;
   readonly #now: () => number;
-  readonly #cache = new Map<string, { readonly place: ChunkLocation; readonly until: number }>();
+  readonly #cache = new Map<string, { readonly location: ChunkLocation; readonly expiresAt: number }>();
 
   constructor(cacheFor: number, now: () => number) {
     this.#cacheTtl = cacheFor;
@@ -24,18 +24,18 @@ export class Locations {
     const key = `${index} ${path}`;
     const found = this.#cache.get(key);
     if (found === undefined) return undefined;
-    if (this.#now() >= found.until) {
+    if (this.#now() >= found.expiresAt) {
       this.#cache.delete(key);
       return undefined;
     }
     // A chunk shared with a snapshot must be copied before a write, and only the master knows which are shared.
-    return isForWriting && !this.#writableKeys.has(key) ? undefined : found.place;
+    return isForWriting && !this.#writableKeys.has(key) ? undefined : found.location;
   }
 
-  put(path: string, place: ChunkLocation, isForWriting: boolean): void {
-    const key = `${place.index} ${path}`;
-    this.forget(path, place.index);
-    this.#cache.set(key, { place, until: this.#now() + this.#cacheTtl });
+  put(path: string, chunkLocation: ChunkLocation, isForWriting: boolean): void {
+    const key = `${chunkLocation.index} ${path}`;
+    this.forget(path, chunkLocation.index);
+    this.#cache.set(key, { location: chunkLocation, expiresAt: this.#now() + this.#cacheTtl });
     if (isForWriting) this.#writableKeys.add(key);
     if (this.#cache.size > MAX_LOCATIONS) {
       const oldest = this.#cache.keys().next().value!;

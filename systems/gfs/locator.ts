@@ -23,28 +23,28 @@ export class Locator {
   }
 
   /**
-   * Calls `then` with the location. If the file does not exist, calls `missing`, which by default fails the operation.
+   * Calls `callback` with the location. If the file does not exist, calls `missing`, which by default fails the operation.
    */
   locate(
     operation: Operation,
-    wanted: LookupRequest,
-    then: (location: Location) => void,
+    lookup: LookupRequest,
+    callback: (location: Location) => void,
     missing = (): void => operation.refuse('no-such-file', MASTER),
   ): void {
-    const { path, index, isForWriting, create } = wanted;
-    const known = index < 0 ? undefined : this.#locations.get(path, index, isForWriting);
-    if (known !== undefined) return then(known);
-    const again = (): void => operation.retry(() => this.locate(operation, wanted, then, missing));
+    const { path, index, isForWriting, create } = lookup;
+    const cached = index < 0 ? undefined : this.#locations.get(path, index, isForWriting);
+    if (cached !== undefined) return callback(cached);
+    const retry = (): void => operation.retry(() => this.locate(operation, lookup, callback, missing));
     const body = { f: 'locate', path, index, for: isForWriting ? 'mutate' : 'read', create };
     operation.request(MASTER, body, { matters: !isForWriting || create }, (response) => {
       if (response !== undefined && 'refused' in response && response.refused === 'no-such-file')
         return missing();
       if (response !== undefined && 'refused' in response && response.refused === 'bad-request')
         return operation.refuse('bad-request', MASTER);
-      if (response === undefined || !('ok' in response) || !isLocation(response.ok)) return again();
+      if (response === undefined || !('ok' in response) || !isLocation(response.ok)) return retry();
       const { handle } = response.ok;
       if (handle !== null) this.#locations.put(path, { ...response.ok, handle }, isForWriting);
-      then(response.ok);
+      callback(response.ok);
     });
   }
 

@@ -31,7 +31,7 @@ test.each(SEEDS)(
     let crashes = 0;
     const crash = (): void => {
       const id = cluster.nodes[1 + (crashes++ % (cluster.nodes.length - 1))]!;
-      cluster.crashNow(id, (pending) => ({ operations: crashes % (pending + 1), torn: 0 }));
+      cluster.crashNow(id, (pending) => ({ operations: crashes % (pending + 1), tornBytes: 0 }));
       cluster.getNode(id).start();
     };
     const written = (data: string): Completion => {

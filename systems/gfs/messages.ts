@@ -241,11 +241,11 @@ const fieldChecksByType: { readonly [type in Message['type']]: { readonly [field
 /** Parses a message. Returns undefined if it is malformed or its bytes do not match the declared sizes. */
 export function parseMessage(json: AnyMessage): Message | undefined {
   if (!isWireMessage(json)) return undefined;
-  const beside = bytesOf(json) ?? EMPTY_BYTES;
-  let taken = 0;
-  const take = (size: number): Uint8Array => beside.subarray(taken, (taken += size));
-  const mutationsOf = (announced: readonly MutationHeader[]): Mutation[] =>
-    announced.map(([serial, kind, offset, client, seq, size]) => [
+  const payload = bytesOf(json) ?? EMPTY_BYTES;
+  let consumedBytes = 0;
+  const take = (size: number): Uint8Array => payload.subarray(consumedBytes, (consumedBytes += size));
+  const mutationsOf = (announcedHeaders: readonly MutationHeader[]): Mutation[] =>
+    announcedHeaders.map(([serial, kind, offset, client, seq, size]) => [
       serial,
       kind,
       offset,
@@ -256,21 +256,21 @@ export function parseMessage(json: AnyMessage): Message | undefined {
   const message = ((): Message | undefined => {
     switch (json.type) {
       case 'push':
-        if (!isValidPiece(json.size, json.offset, beside.length)) return undefined;
-        return extendObject(json, { data: take(beside.length) });
+        if (!isValidPiece(json.size, json.offset, payload.length)) return undefined;
+        return extendObject(json, { data: take(payload.length) });
       case 'begin':
         return { ...json, tail: mutationsOf(json.tail) };
       case 'prepare':
         return { ...json, mutations: mutationsOf(json.mutations) };
       case 'install': {
-        const own = beside.length - sizeOf(json.tail);
-        return extendObject(json, { data: take(Math.max(0, own)), tail: mutationsOf(json.tail) });
+        const contentLength = payload.length - sizeOf(json.tail);
+        return extendObject(json, { data: take(Math.max(0, contentLength)), tail: mutationsOf(json.tail) });
       }
       default:
         return json;
     }
   })();
-  return taken === beside.length ? message : undefined;
+  return consumedBytes === payload.length ? message : undefined;
 }
 
 /** Converts a message to its wire form. */

@@ -67,21 +67,21 @@ export class Mutator {
   write(operation: Operation, file: TargetFile, from: number, data: Uint8Array): void {
     const all = this.#splitAtChunks(from, data);
     const limiter = new PushLimiter();
-    const next = (which: number): void => {
-      const first = all[which];
+    const next = (partIndex: number): void => {
+      const first = all[partIndex];
       if (first === undefined) return operation.finish({ type: 'ok' });
       const { index } = first;
       // Batch the following parts of this chunk whose push has finished.
-      const ready = all.slice(which + 1, which + MAX_MUTATIONS_PER_REQUEST);
+      const ready = all.slice(partIndex + 1, partIndex + MAX_MUTATIONS_PER_REQUEST);
       const end = ready.findIndex((part) => part.index !== index || part.push?.isOver !== true);
       const parts = [first, ...(end < 0 ? ready : ready.slice(0, end))] as const;
-      const after = which + parts.length;
-      const behind = all.slice(after, after + PUSH_PIPELINE_DEPTH).filter((part) => part.index === index);
+      const after = partIndex + parts.length;
+      const laterParts = all.slice(after, after + PUSH_PIPELINE_DEPTH).filter((part) => part.index === index);
       this.#pushAndOrder(
         operation,
         limiter,
         file,
-        { f: 'write', index, parts, laterParts: behind, isPushAheadOff: false, attempt: 0 },
+        { f: 'write', index, parts, laterParts, isPushAheadOff: false, attempt: 0 },
         () => {
           // The write has partly taken effect, so a later failure leaves its outcome unknown.
           if (after < all.length) operation.isInDoubt = true;
@@ -130,15 +130,15 @@ export class Mutator {
     limiter: PushLimiter,
     file: TargetFile,
     order: MutationOrder,
-    then: (offset: number, node: NodeId) => void,
+    callback: (offset: number, node: NodeId) => void,
   ): void {
     const { f, parts, laterParts } = order;
     const { seq } = parts.at(-1) ?? parts[0];
-    const again = (): void =>
-      operation.retry(() => this.#pushAndOrder(operation, limiter, file, order, then));
-    const wanted = extendObject(file, { index: order.index, isForWriting: true });
-    this.#locator.locate(operation, wanted, ({ index, handle, version, primary, replicas }) => {
-      if (handle === null || primary === null) return again();
+    const retry = (): void =>
+      operation.retry(() => this.#pushAndOrder(operation, limiter, file, order, callback));
+    const lookup = extendObject(file, { index: order.index, isForWriting: true });
+    this.#locator.locate(operation, lookup, ({ index, handle, version, primary, replicas }) => {
+      if (handle === null || primary === null) return retry();
       order.index = index;
       const target = { handle, version, primary, replicas };
       const { isPushAheadOff } = order;
@@ -157,10 +157,10 @@ export class Mutator {
         operation.request(primary, body, { matters: true }, (response) => {
           if (response !== undefined && 'ok' in response) {
             const [first, ...rest] = partsAfterSequence(order, Number(response.ok));
-            if (first === undefined) return then(Number(response.ok), primary);
+            if (first === undefined) return callback(Number(response.ok), primary);
             operation.isInDoubt = true;
             order.parts = [first, ...rest];
-            return this.#pushAndOrder(operation, limiter, file, order, then);
+            return this.#pushAndOrder(operation, limiter, file, order, callback);
           }
           const refused = response !== undefined && 'refused' in response ? response.refused : undefined;
           if (refused === 'bad-request') return operation.refuse(refused, primary);
@@ -170,7 +170,7 @@ export class Mutator {
           if (response !== undefined && 'unknown' in response && response.unknown === 'forgotten') {
             return operation.giveUp();
           }
-          again();
+          retry();
         });
       });
     });
@@ -201,7 +201,7 @@ function partsAfterSequence({ f, parts }: MutationOrder, last: number): readonly
   return isPartly ? parts.filter(({ seq }) => seq > last) : [];
 }
 
-function afterAllPushes([first, ...others]: readonly DataPush[], then: () => void): void {
-  if (first === undefined) then();
-  else first.whenFinished(() => afterAllPushes(others, then));
+function afterAllPushes([first, ...others]: readonly DataPush[], callback: () => void): void {
+  if (first === undefined) callback();
+  else first.whenFinished(() => afterAllPushes(others, callback));
 }

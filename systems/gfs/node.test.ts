@@ -101,8 +101,8 @@ describe('a write that is longer than a mutation', () => {
   test('a long GFS write is pushed to the replicas before the primary orders it, and is read back unchanged', () => {
     const cluster = startedCluster({ options });
     const pushes: string[] = [];
-    cluster.onArriving = ({ inFlightMessage: parcel }) => {
-      const message = parseMessage(parcel.message.json);
+    cluster.onArriving = ({ inFlightMessage }) => {
+      const message = parseMessage(inFlightMessage.message.json);
       if (message?.type === 'push') pushes.push(`push ${message.id.split('-')[1]}`);
       if (message?.type === 'prepare' && message.mutations.length > 0) {
         pushes.push(
@@ -142,7 +142,7 @@ describe('a write that is longer than a mutation', () => {
   test('a long GFS write survives a crash of all nodes', () => {
     const cluster = startedCluster({ options });
     runOperation(cluster, 'write', '/a', { offset: 0, data, create: true });
-    for (const id of cluster.nodes) cluster.crashNow(id, () => ({ operations: 0, torn: 0 }));
+    for (const id of cluster.nodes) cluster.crashNow(id, () => ({ operations: 0, tornBytes: 0 }));
     for (const id of cluster.nodes) cluster.getNode(id).start();
     const read = runOperation(cluster, 'read', '/a', { offset: 0, length: 3_000_000 });
     expect(read.value === data).toBe(true);
@@ -156,18 +156,19 @@ test('GFS mutations in flight per chunk are bounded, and concurrent long writes 
   const writes = ['a', 'b', 'c', 'd'].map((letter, at) =>
     beginOperation(cluster.client(), 'write', '/a', { offset: at * size, data: letter.repeat(size) }, 20_000),
   );
-  let most = 0;
+  let peakTailBytes = 0;
   cluster.onArriving = () => {
     for (const id of cluster.nodes) {
       const { node } = cluster.getNode(id);
       if (!(node instanceof Chunkserver)) continue;
-      for (const { tailBytes } of node.serverState.chunks.values()) most = Math.max(most, tailBytes);
+      for (const { tailBytes } of node.serverState.chunks.values())
+        peakTailBytes = Math.max(peakTailBytes, tailBytes);
     }
   };
   for (const write of writes) expect(runUntilComplete(cluster, write)).toMatchObject({ type: 'ok' });
   // The uncommitted data must fit in one frame, even on replicas that have not learned of the latest commits.
-  expect(most).toBeGreaterThan(1_048_576);
-  expect(most).toBeLessThanOrEqual(6 * 1_048_576);
+  expect(peakTailBytes).toBeGreaterThan(1_048_576);
+  expect(peakTailBytes).toBeLessThanOrEqual(6 * 1_048_576);
   expect(cluster.marks['overloaded']).toBeGreaterThan(0);
   const read = runOperation(cluster, 'read', '/a', { offset: 0, length: 4 * size });
   expect(read.value === ['a', 'b', 'c', 'd'].map((letter) => letter.repeat(size)).join('')).toBe(true);

@@ -25,16 +25,16 @@ export class Operation {
     env: ClientEnv,
     attemptTimeout: number,
     timeout: number,
-    done: (completion: Completion) => void,
+    onDone: (completion: Completion) => void,
   ) {
     this.#env = env;
     this.#attemptTimeout = attemptTimeout;
     this.deadline = env.now() + timeout;
-    this.#onDone = done;
+    this.#onDone = onDone;
   }
 
   /**
-   * Sends a request and calls `then` with the response, or with undefined if none arrives. If `matters` is true, a sent
+   * Sends a request and calls `callback` with the response, or with undefined if none arrives. If `matters` is true, a sent
    * request without a response sets `isInDoubt`. `requestTimeout` is the request timeout in ms.
    */
   request(
@@ -44,7 +44,7 @@ export class Operation {
       matters,
       requestTimeout = this.#attemptTimeout,
     }: { readonly matters: boolean; readonly requestTimeout?: number },
-    then: (response: Response | undefined) => void,
+    callback: (response: Response | undefined) => void,
   ): void {
     const left = this.deadline - this.#env.now();
     if (left <= 0) {
@@ -61,7 +61,7 @@ export class Operation {
         this.isInDoubt = true;
         this.lastError = response.unknown;
       } else if ('refused' in response) this.lastError = response.refused;
-      then(response);
+      callback(response);
     });
   }
 

@@ -21,11 +21,11 @@ export interface PushTarget {
 /** Limits the in-flight pieces of one operation. Further pieces wait in FIFO order. */
 export class PushLimiter {
   #freeSlots = MAX_PIECES_IN_FLIGHT;
-  readonly #waiting: (() => void)[] = [];
+  readonly #waiters: (() => void)[] = [];
 
   /** Calls `start`, which sends a piece, as soon as a slot is free. */
   enter(start: () => void): void {
-    if (this.#freeSlots === 0) this.#waiting.push(start);
+    if (this.#freeSlots === 0) this.#waiters.push(start);
     else {
       this.#freeSlots--;
       start();
@@ -34,7 +34,7 @@ export class PushLimiter {
 
   /** Releases a slot after a piece was acknowledged or failed. */
   leave(): void {
-    const next = this.#waiting.shift();
+    const next = this.#waiters.shift();
     if (next === undefined) this.#freeSlots++;
     else next();
   }
@@ -81,9 +81,9 @@ export class DataPush {
     return target.handle === handle && target.version === version && target.primary === primary;
   }
 
-  /** Calls `then` when the push is over, which may be immediately. Replaces any earlier callback. */
-  whenFinished(then: () => void): void {
-    this.#onDone = then;
-    if (this.#missingPieces === 0) then();
+  /** Calls `callback` when the push is over, which may be immediately. Replaces any earlier callback. */
+  whenFinished(callback: () => void): void {
+    this.#onDone = callback;
+    if (this.#missingPieces === 0) callback();
   }
 }

@@ -51,17 +51,17 @@ function runScenario(cluster: Cluster): {
   return state;
 }
 
-function crashAndRestart(cluster: Cluster, which: readonly string[], share: number): void {
-  for (const id of which) {
+function crashAndRestart(cluster: Cluster, nodeIds: readonly string[], share: number): void {
+  for (const id of nodeIds) {
     cluster.crashNow(id, (pending, nextAppend) => ({
       operations: Math.floor(pending * share),
-      torn: Math.floor(nextAppend * share),
+      tornBytes: Math.floor(nextAppend * share),
     }));
   }
-  for (const id of which) cluster.getNode(id).start();
+  for (const id of nodeIds) cluster.getNode(id).start();
 }
 
-const NODES_TO_CRASH: { readonly [who: string]: readonly string[] } = {
+const NODES_TO_CRASH: { readonly [victims: string]: readonly string[] } = {
   'the master': ['n1'],
   'one chunkserver': ['n3'],
   'all chunkservers': ['n2', 'n3', 'n4'],
@@ -75,29 +75,33 @@ const CRASH_POINT_INTERVAL = Number(process.env['STEP'] ?? 12);
 test.each(Object.keys(NODES_TO_CRASH))(
   'acknowledged operations survive a crash of %s after any event',
   { timeout: 600_000 },
-  (who) => {
-    let met = 0;
+  (victims) => {
+    let interruptedCount = 0;
     for (let point = 1; point <= EVENT_COUNT; point += CRASH_POINT_INTERVAL) {
       const cluster = startedCluster({ nodes: 4, options: OPTIONS });
-      const story = runScenario(cluster);
+      const scenario = runScenario(cluster);
       for (let event = 0; event < point; event++) cluster.queue.step();
-      if (!story.isOver) met++;
-      crashAndRestart(cluster, NODES_TO_CRASH[who]!, (point % 5) / 4);
-      while (!story.isOver) if (!cluster.queue.step()) throw new Error('nothing is left to happen');
-      const where = `after event ${point}`;
+      if (!scenario.isOver) interruptedCount++;
+      crashAndRestart(cluster, NODES_TO_CRASH[victims]!, (point % 5) / 4);
+      while (!scenario.isOver) if (!cluster.queue.step()) throw new Error('nothing is left to happen');
+      const failureContext = `after event ${point}`;
       expect(
-        story.completions.map(({ type, error = '' }) => type + error),
-        where,
+        scenario.completions.map(({ type, error = '' }) => type + error),
+        failureContext,
       ).toEqual(SCENARIO.map(() => 'ok'));
-      expect(runOperation(cluster, 'list').value, where).toEqual(['/b', '/c', '/log']);
-      expect(runOperation(cluster, 'read', '/b', { offset: 0, length: 9 }).value, where).toBe('first');
-      expect(runOperation(cluster, 'read', '/c', { offset: 0, length: 9 }).value, where).toBe('second');
-      const appended = SCENARIO.flatMap(([f, , value], at) =>
-        f === 'append' ? [[story.completions[at]!.value, (value as { data: string }).data]] : [],
+      expect(runOperation(cluster, 'list').value, failureContext).toEqual(['/b', '/c', '/log']);
+      expect(runOperation(cluster, 'read', '/b', { offset: 0, length: 9 }).value, failureContext).toBe(
+        'first',
       );
-      expect(runOperation(cluster, 'records', '/log').value, where).toEqual(appended);
+      expect(runOperation(cluster, 'read', '/c', { offset: 0, length: 9 }).value, failureContext).toBe(
+        'second',
+      );
+      const appended = SCENARIO.flatMap(([f, , value], at) =>
+        f === 'append' ? [[scenario.completions[at]!.value, (value as { data: string }).data]] : [],
+      );
+      expect(runOperation(cluster, 'records', '/log').value, failureContext).toEqual(appended);
     }
     // Most crashes must have happened before the scenario ended.
-    expect(met).toBeGreaterThan((EVENT_COUNT / CRASH_POINT_INTERVAL) * 0.6);
+    expect(interruptedCount).toBeGreaterThan((EVENT_COUNT / CRASH_POINT_INTERVAL) * 0.6);
   },
 );

@@ -33,8 +33,8 @@ function formatResult({ type, value }: Completion): string {
   return type === 'ok' ? JSON.stringify(value) : type;
 }
 
-function violationUnless(isRight: boolean, what: string): string | undefined {
-  return isRight ? undefined : what;
+function violationUnless(isRight: boolean, description: string): string | undefined {
+  return isRight ? undefined : description;
 }
 
 /** A scenario in which a replica misses a write, all other replicas fail, and a client then reads. */
@@ -46,7 +46,7 @@ function staleReplica(restartsMaster: boolean): Scenario['findViolation'] {
     isolate(cluster, stale);
     expect(runOperation(cluster, 'write', '/a', write('two')).type).toBe('ok');
     if (restartsMaster) {
-      cluster.crashNow('n1', () => ({ operations: 0, torn: 0 }));
+      cluster.crashNow('n1', () => ({ operations: 0, tornBytes: 0 }));
       cluster.getNode('n1').start();
     }
     cluster.healAll();
@@ -101,7 +101,7 @@ const scenarios: { readonly [bug in Bug]: Scenario } = {
         beginOperation(cluster.client(), 'write', '/a', write(data)),
       );
       // Reorder two mutations on their way to one secondary.
-      const waiting: ArrivingMessage[] = [];
+      const waitingMessages: ArrivingMessage[] = [];
       cluster.isHoldingMessages = true;
       while (writes.some(({ completion }) => completion === undefined)) {
         cluster.queue.step();
@@ -109,10 +109,12 @@ const scenarios: { readonly [bug in Bug]: Scenario } = {
           const { from, to } = arriving.link;
           const message = parseMessage(arriving.inFlightMessage.message.json);
           const isMutation = message?.type === 'prepare' && message.mutations.length > 0;
-          if (from === primary && to === swapped && isMutation && waiting.length < 2) waiting.push(arriving);
+          if (from === primary && to === swapped && isMutation && waitingMessages.length < 2)
+            waitingMessages.push(arriving);
           else cluster.admit(arriving);
         }
-        if (waiting.length === 2) for (const arriving of waiting.splice(0).reverse()) cluster.admit(arriving);
+        if (waitingMessages.length === 2)
+          for (const arriving of waitingMessages.splice(0).reverse()) cluster.admit(arriving);
       }
       cluster.isHoldingMessages = false;
       cluster.queue.run(100);
@@ -167,7 +169,7 @@ const scenarios: { readonly [bug in Bug]: Scenario } = {
     findViolation: (cluster) => {
       cluster.getNode('n1').disk.setFault = { kind: 'slow', delay: 100 };
       expect(runOperation(cluster, 'create', '/a').type).toBe('ok');
-      cluster.crashNow('n1', () => ({ operations: 0, torn: 0 }));
+      cluster.crashNow('n1', () => ({ operations: 0, tornBytes: 0 }));
       cluster.getNode('n1').start();
       const list = runOperation(cluster, 'list');
       return violationUnless(
@@ -183,7 +185,7 @@ const scenarios: { readonly [bug in Bug]: Scenario } = {
       const creations = paths.map((path) => beginOperation(cluster.client(), 'create', path));
       for (const creation of creations) expect(runUntilComplete(cluster, creation).type).toBe('ok');
       cluster.queue.run(20);
-      cluster.crashNow('n1', () => ({ operations: 0, torn: 0 }));
+      cluster.crashNow('n1', () => ({ operations: 0, tornBytes: 0 }));
       cluster.getNode('n1').start();
       const list = runOperation(cluster, 'list');
       return violationUnless(
@@ -198,7 +200,7 @@ const scenarios: { readonly [bug in Bug]: Scenario } = {
       runOperation(cluster, 'write', '/a', write('one'));
       const { primary } = replicasOf(cluster, 1);
       const { disk } = cluster.getNode(primary);
-      cluster.crashNow(primary, () => ({ operations: 0, torn: 0 }));
+      cluster.crashNow(primary, () => ({ operations: 0, tornBytes: 0 }));
       // Corrupt the last byte of the data, which is followed by a 12-byte end-of-sync marker.
       disk.flipBit('chunk-1', disk.read('chunk-1')!.length - 13, 0);
       cluster.getNode(primary).start();

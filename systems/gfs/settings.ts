@@ -113,7 +113,9 @@ type NumericOptionName = {
   [Name in keyof Options]: Options[Name]['kind'] extends 'choice' ? never : Name;
 }[keyof Options];
 
-export type Settings = { readonly [Name in NumericOptionName]: number } & { readonly strong: boolean };
+export type Settings = { readonly [Name in NumericOptionName]: number } & {
+  readonly isStronglyConsistent: boolean;
+};
 
 export function settingsFrom(values: OptionValues): Settings {
   const number = (name: NumericOptionName): number => {
@@ -121,7 +123,7 @@ export function settingsFrom(values: OptionValues): Settings {
     return typeof value === 'number' ? value : options[name].default;
   };
   return {
-    strong: values.mode !== 'relaxed',
+    isStronglyConsistent: values.mode !== 'relaxed',
     chunkSize: number('chunkSize'),
     replicas: number('replicas'),
     lease: number('lease'),

@@ -22,10 +22,10 @@ test('crc32 equals the checksum of zlib', () => {
 test('crc32 equals a bitwise implementation for any byte range, computed in one step or two', () => {
   const bytes = fc.uint8Array({ maxLength: 2000, size: 'max' });
   fc.assert(
-    fc.property(bytes, fc.nat(7), fc.nat(), (whole, from, where) => {
-      const part = whole.subarray(from);
-      const middle = where % (part.length + 1);
-      expect(crc32(whole, Math.min(from, whole.length), whole.length)).toBe(referenceCrc32(part));
+    fc.property(bytes, fc.nat(7), fc.nat(), (allBytes, from, splitPoint) => {
+      const part = allBytes.subarray(from);
+      const middle = splitPoint % (part.length + 1);
+      expect(crc32(allBytes, Math.min(from, allBytes.length), allBytes.length)).toBe(referenceCrc32(part));
       expect(crc32(part, middle, part.length, crc32(part, 0, middle))).toBe(referenceCrc32(part));
     }),
   );

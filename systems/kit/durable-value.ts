@@ -10,22 +10,22 @@ export class DurableValue<Value extends Json> {
   readonly #disk: Disk;
   readonly #file: string;
   readonly #isValidValue: (json: Json | undefined) => json is Value;
-  #current: Value;
+  #currentValue: Value;
   /** Change counter. `#savedVersion` is the version on disk, and `#pendingWrite` is the version being written. */
   #version = 0;
   #savedVersion = 0;
   #pendingWrite: { readonly token: DiskToken; readonly version: number } | undefined;
-  readonly #waiting: { readonly version: number; readonly then: () => void }[] = [];
+  readonly #waiters: { readonly version: number; readonly callback: () => void }[] = [];
 
   constructor(disk: Disk, file: string, isValue: (json: Json | undefined) => json is Value, initial: Value) {
     this.#disk = disk;
     this.#file = file;
     this.#isValidValue = isValue;
-    this.#current = initial;
+    this.#currentValue = initial;
   }
 
   get value(): Value {
-    return this.#current;
+    return this.#currentValue;
   }
 
   /** Reads the file at startup. Returns false if it does not exist. Throws `CorruptFile`. */
@@ -37,12 +37,12 @@ export class DurableValue<Value extends Json> {
     if (ending !== 'clean' || records.length !== 1) throw new CorruptFile(this.#file, end, 'damaged record');
     const json = parseJson(decodeText(records[0]!.payload));
     if (!this.#isValidValue(json)) throw new CorruptFile(this.#file, 0, 'a value of an unexpected type');
-    this.#current = json;
+    this.#currentValue = json;
     return true;
   }
 
   set(value: Value): void {
-    this.#current = value;
+    this.#currentValue = value;
     this.#version++;
     this.#write();
   }
@@ -52,10 +52,10 @@ export class DurableValue<Value extends Json> {
     return this.#savedVersion === this.#version;
   }
 
-  /** Calls `then` once all changes so far are durable: immediately, or from a later call to `onDiskCompletion`. */
-  whenSaved(then: () => void): void {
-    if (this.isSaved) then();
-    else this.#waiting.push({ version: this.#version, then });
+  /** Calls `callback` once all changes so far are durable: immediately, or from a later call to `onDiskCompletion`. */
+  whenSaved(callback: () => void): void {
+    if (this.isSaved) callback();
+    else this.#waiters.push({ version: this.#version, callback });
   }
 
   /** Handles a disk completion. Returns whether the token belongs to this file. */
@@ -64,15 +64,15 @@ export class DurableValue<Value extends Json> {
     this.#savedVersion = this.#pendingWrite.version;
     this.#pendingWrite = undefined;
     if (this.#savedVersion < this.#version) this.#write();
-    while (this.#waiting.length > 0 && this.#waiting[0]!.version <= this.#savedVersion)
-      this.#waiting.shift()!.then();
+    while (this.#waiters.length > 0 && this.#waiters[0]!.version <= this.#savedVersion)
+      this.#waiters.shift()!.callback();
     return true;
   }
 
   #write(): void {
     if (this.#pendingWrite !== undefined) return;
     this.#pendingWrite = {
-      token: this.#disk.replace(this.#file, encodeJson(this.#current)),
+      token: this.#disk.replace(this.#file, encodeJson(this.#currentValue)),
       version: this.#version,
     };
   }

@@ -21,10 +21,10 @@ test('encodeJson gives the same record as encoding the JSON text, for any value 
   fc.assert(
     fc.property(
       fc.array(fc.oneof(anyJson, fc.jsonValue() as fc.Arbitrary<Json>), { maxLength: 6 }),
-      (given) => {
+      (values) => {
         // Encode all values before comparing, to show that no record overwrites another.
-        const records = given.map((json) => encodeJson(json));
-        expect(records).toEqual(given.map((json) => encodeTextRecord(JSON.stringify(json))));
+        const records = values.map((json) => encodeJson(json));
+        expect(records).toEqual(values.map((json) => encodeTextRecord(JSON.stringify(json))));
       },
     ),
     { numRuns: caseCount(500) },
@@ -50,10 +50,11 @@ test('JSON records are decoded as a batch, and one invalid record fails the batc
     );
   };
   fc.assert(
-    fc.property(fc.array(anyJson, { maxLength: 6 }), (given) => {
-      const texts = given.map((json) => JSON.stringify(json));
+    fc.property(fc.array(anyJson, { maxLength: 6 }), (values) => {
+      const texts = values.map((json) => JSON.stringify(json));
       expect(parsed(texts)).toEqual(texts.map((text) => JSON.parse(text) as Json));
     }),
   );
-  for (const wrong of [' ', '1,2', '{', '1]', '\u0000']) expect(parsed(['1', wrong])).toBe(undefined);
+  for (const invalidText of [' ', '1,2', '{', '1]', '\u0000'])
+    expect(parsed(['1', invalidText])).toBe(undefined);
 });

@@ -43,12 +43,12 @@ export function parseAll(file: Uint8Array, records: readonly FoundRecord[]): rea
   const list = new Uint8Array(end - from + 1);
   list.set(file.subarray(from, end));
   list[list.length - 1] = CLOSE_BRACKET;
-  let behind = from;
+  let previousEnd = from;
   for (const { offset, length } of records) {
     const start = offset + HEADER_BYTES - from;
-    for (let at = behind - from; at < start; at++) list[at] = SPACE;
+    for (let at = previousEnd - from; at < start; at++) list[at] = SPACE;
     list[start - 1] = offset === from ? OPEN_BRACKET : COMMA;
-    behind = start + from + length;
+    previousEnd = start + from + length;
   }
   const all = parseJson(decodeText(list));
   return Array.isArray(all) && all.length === records.length ? (all as readonly Json[]) : undefined;
@@ -56,7 +56,7 @@ export function parseAll(file: Uint8Array, records: readonly FoundRecord[]): rea
 
 /** Error for a damaged or invalid file. The node must not serve requests. */
 export class CorruptFile extends Error {
-  constructor(file: string, offset: number, what: string) {
-    super(`${file}: ${what} at byte ${offset}`);
+  constructor(file: string, offset: number, description: string) {
+    super(`${file}: ${description} at byte ${offset}`);
   }
 }

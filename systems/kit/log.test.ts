@@ -1,7 +1,7 @@
 /** Damages the log file byte by byte, and tests how the log recovers at startup. */
 import { expect, test } from 'vitest';
 import { EventQueue } from '../../harness/hosts/sim/event-queue.ts';
-import { LOSE_ALL, SimDisk } from '../../harness/hosts/sim/disk.ts';
+import { LOSE_ALL_UNSYNCED, SimDisk } from '../../harness/hosts/sim/disk.ts';
 import { raftEntries } from '../raft-kv/entry.ts';
 import type { Entry } from '../raft-kv/replicated.ts';
 import { CorruptFile } from './json-records.ts';
@@ -59,9 +59,9 @@ test.each([false, true])(
       const { disk, log } = syncedLog(rewritten);
       disk.flip((bit + 0.5) / bits);
       try {
-        const again = recoverLog(disk);
+        const recovered = recoverLog(disk);
         for (let index = log.start.index + 1; index <= 5; index++) {
-          expect(again.at(index), `bit ${bit}, entry ${index}`).toEqual(log.at(index));
+          expect(recovered.at(index), `bit ${bit}, entry ${index}`).toEqual(log.at(index));
         }
       } catch (error) {
         if (!(error instanceof CorruptFile)) throw error;
@@ -76,14 +76,14 @@ test.each([false, true])(
 test('a crash keeps all synced entries, and unsynced leftovers are not mistaken for corruption', () => {
   const { log: whole } = syncedLog(false);
   for (let operations = 0; operations <= 4; operations++) {
-    for (let torn = 0; torn < 60; torn++) {
+    for (let tornBytes = 0; tornBytes < 60; tornBytes++) {
       const { disk, log } = syncedLog(false);
       log.write(6, [putEntry('six')]);
       log.write(7, [putEntry('seven')]);
-      disk.crash(() => ({ operations, torn }));
-      const again = recoverLog(disk);
-      for (let index = 1; index <= 5; index++) expect(again.at(index)).toEqual(whole.at(index));
-      expect(again.lastIndex).toBeGreaterThanOrEqual(5);
+      disk.crash(() => ({ operations, tornBytes }));
+      const recovered = recoverLog(disk);
+      for (let index = 1; index <= 5; index++) expect(recovered.at(index)).toEqual(whole.at(index));
+      expect(recovered.lastIndex).toBeGreaterThanOrEqual(5);
     }
   }
 });
@@ -91,11 +91,11 @@ test('a crash keeps all synced entries, and unsynced leftovers are not mistaken 
 test('after a log is truncated, new entries follow the point of truncation', () => {
   const { disk, log } = syncedLog(false);
   log.write(6, [putEntry('six')]);
-  disk.crash(() => ({ operations: 0, torn: 20 }));
-  const again = recoverLog(disk);
-  expect(again.lastIndex).toBe(5);
-  again.write(6, [putEntry('another six')]);
-  disk.crash((pending) => ({ operations: pending, torn: 0 }));
+  disk.crash(() => ({ operations: 0, tornBytes: 20 }));
+  const recovered = recoverLog(disk);
+  expect(recovered.lastIndex).toBe(5);
+  recovered.write(6, [putEntry('another six')]);
+  disk.crash((pending) => ({ operations: pending, tornBytes: 0 }));
   expect(recoverLog(disk).at(6)).toEqual(putEntry('another six'));
-  disk.crash(LOSE_ALL);
+  disk.crash(LOSE_ALL_UNSYNCED);
 });

@@ -48,7 +48,7 @@ export class Log<Entry extends LogEntry> {
   #durableIndex = 0;
   /** The sync or rewrite in progress, and the last index that is durable once it completes. */
   #pendingFlush: { readonly token: DiskToken; upTo: number } | undefined;
-  #dirty = false;
+  #isDirty = false;
   #mustRewrite = false;
 
   /** If `fsync` is false, written entries count as durable without a sync. */
@@ -117,23 +117,23 @@ export class Log<Entry extends LogEntry> {
     this.#truncateAfter(from - 1);
     for (const entry of entries) this.#entries.push(entry);
     this.#disk.append(LOG_FILE, encodeEntriesRecord(from, entries));
-    this.#dirty = true;
+    this.#isDirty = true;
     this.sync();
   }
 
   /** Syncs pending writes, unless a sync is already in progress. */
   sync(): void {
     if (!this.#fsync) {
-      this.#dirty = false;
+      this.#isDirty = false;
       this.#durableIndex = this.lastIndex;
     }
     if (this.#pendingFlush !== undefined) return;
     if (this.#mustRewrite) this.#rewriteFile();
-    else if (this.#dirty) {
+    else if (this.#isDirty) {
       this.#disk.append(LOG_FILE, SEAL_RECORD);
       this.#pendingFlush = { token: this.#disk.sync(LOG_FILE), upTo: this.lastIndex };
     } else return;
-    this.#dirty = false;
+    this.#isDirty = false;
   }
 
   /**
@@ -183,7 +183,7 @@ export class Log<Entry extends LogEntry> {
     if (ending === 'torn') this.#disk.truncate(LOG_FILE, end);
     // Readable data may not be durable: the process may have crashed between a write and its sync.
     this.#durableIndex = this.#startPosition.index;
-    this.#dirty = true;
+    this.#isDirty = true;
     this.sync();
     return ending === 'torn' ? { offset: end, bytes: bytes.length - end } : undefined;
   }
@@ -237,11 +237,11 @@ export class Log<Entry extends LogEntry> {
 const SEAL_RECORD = encodeRecord(new Uint8Array(0));
 
 function concatenate(pieces: readonly Uint8Array[]): Uint8Array {
-  const whole = allocateBytes(pieces.reduce((length, piece) => length + piece.length, 0));
+  const result = allocateBytes(pieces.reduce((length, piece) => length + piece.length, 0));
   let at = 0;
   for (const piece of pieces) {
-    whole.set(piece, at);
+    result.set(piece, at);
     at += piece.length;
   }
-  return whole;
+  return result;
 }

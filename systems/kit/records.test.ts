@@ -32,9 +32,9 @@ test('encoding a string gives the same record as encoding its UTF-8 bytes', () =
 test('a file truncated at any byte is reported as torn, and keeps every earlier record', () => {
   fc.assert(
     fc.property(payloads, fc.nat(), (written, at) => {
-      const whole = fileOf(written);
-      const size = at % whole.length;
-      const { records, end, ending } = scanRecords(whole.subarray(0, size));
+      const completeFile = fileOf(written);
+      const size = at % completeFile.length;
+      const { records, end, ending } = scanRecords(completeFile.subarray(0, size));
       expect(ending).toBe(end === size ? 'clean' : 'torn');
       const next = written[records.length];
       expect(end + 12 + next!.length).toBeGreaterThan(size);

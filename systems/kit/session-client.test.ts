@@ -25,18 +25,19 @@ const OK_RESPONSE = { ok: null };
 function runScript(script: Script, invocation: Invocation = { f: 'append', key: 'x', value: 'a' }) {
   const queue = new EventQueue();
   const timeline = new VirtualTimeline(queue);
-  const asked: { node: string; body: Message }[] = [];
+  const requests: { node: string; body: Message }[] = [];
   const env: ClientEnv = {
     nodes: ['n1', 'n2', 'n3'],
     now: () => timeline.now(),
-    after: (delay, fire) => timeline.after(delay, fire),
+    after: (delay, fire) => timeline.setTimer(delay, fire),
     random: () => 0,
     request: (node, body, timeout, done: (answer: Answer) => void) => {
-      const answer = script[Math.min(asked.length, script.length - 1)]!;
-      asked.push({ node, body });
-      if (answer === NO_RESPONSE) timeline.after(timeout, () => done({ kind: 'no-answer', why: 'timeout' }));
-      else if (answer === NOT_SENT) timeline.after(1, () => done({ kind: 'not-sent' }));
-      else timeline.after(1, () => done({ kind: 'reply', body: answer }));
+      const answer = script[Math.min(requests.length, script.length - 1)]!;
+      requests.push({ node, body });
+      if (answer === NO_RESPONSE)
+        timeline.setTimer(timeout, () => done({ kind: 'no-answer', why: 'timeout' }));
+      else if (answer === NOT_SENT) timeline.setTimer(1, () => done({ kind: 'not-sent' }));
+      else timeline.setTimer(1, () => done({ kind: 'reply', body: answer }));
     },
   };
   const completions: Completion[] = [];
@@ -44,7 +45,7 @@ function runScript(script: Script, invocation: Invocation = { f: 'append', key: 
   client.invoke(invocation, 450, (completion) => completions.push(completion));
   queue.run(2000);
   expect(completions).toHaveLength(1);
-  return { completion: completions[0]!, asked, again: () => client };
+  return { completion: completions[0]!, asked: requests, again: () => client };
 }
 
 describe.each<[string, Script, Completion]>([
@@ -137,7 +138,7 @@ test('a cas that found another value is a mismatch, even after an attempt of unk
   });
 });
 
-test('the client backs off if two nodes redirect to each other', () => {
+test('the session client backs off if two nodes redirect to each other', () => {
   const { completion, asked } = runScript([
     ...Array.from({ length: 200 }, (_, at) => ({
       refused: 'not-leader',
@@ -149,16 +150,16 @@ test('the client backs off if two nodes redirect to each other', () => {
   expect(asked.length).toBeLessThan(110);
 });
 
-test('closing the client completes each pending operation exactly once', () => {
+test('closing the session client completes each pending operation exactly once', () => {
   const queue = new EventQueue();
   const timeline = new VirtualTimeline(queue);
   const env: ClientEnv = {
     nodes: ['n1'],
     now: () => timeline.now(),
-    after: (delay, fire) => timeline.after(delay, fire),
+    after: (delay, fire) => timeline.setTimer(delay, fire),
     random: () => 0,
     request: (_node, _body, timeout, done) =>
-      void timeline.after(timeout, () => done({ kind: 'no-answer', why: 'timeout' })),
+      void timeline.setTimer(timeout, () => done({ kind: 'no-answer', why: 'timeout' })),
   };
   const completions: Completion[] = [];
   const client = new SessionClient(env, { ...service, nodes: env.nodes });

@@ -21,7 +21,7 @@ interface Operation {
   readonly invocation: Invocation;
   readonly seq: number;
   readonly deadline: number;
-  readonly done: (completion: Completion) => void;
+  readonly onCompletion: (completion: Completion) => void;
   mayHaveApplied: boolean;
   redirectCount: number;
   /** Reason for the last failed attempt. Reported on timeout if no attempt can have taken effect. */
@@ -57,12 +57,12 @@ export class SessionClient implements Client {
     this.#target = service.nodes[Math.floor(env.random('first node') * service.nodes.length)]!;
   }
 
-  invoke(invocation: Invocation, timeout: number, done: (completion: Completion) => void): void {
+  invoke(invocation: Invocation, timeout: number, onCompletion: (completion: Completion) => void): void {
     const operation: Operation = {
       invocation,
       seq: ++this.#seq,
       deadline: this.#env.now() + timeout,
-      done,
+      onCompletion,
       mayHaveApplied: false,
       redirectCount: 0,
       lastFailure: 'no-leader',
@@ -186,7 +186,7 @@ export class SessionClient implements Client {
 
   #finish(operation: Operation, completion: Completion): void {
     this.#operation = undefined;
-    operation.done(completion);
+    operation.onCompletion(completion);
   }
 
   #bodyOf({ invocation, seq }: Operation, isRead: boolean): Json {

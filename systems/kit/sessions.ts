@@ -22,15 +22,15 @@ interface LruSession<Outcome> extends Session<Outcome> {
   readonly id: SessionId;
   seq: number;
   outcome: Outcome;
-  older: LruSession<Outcome> | undefined;
-  newer: LruSession<Outcome> | undefined;
+  olderSession: LruSession<Outcome> | undefined;
+  newerSession: LruSession<Outcome> | undefined;
 }
 
 export class Sessions<Outcome> {
   readonly #byId = new Map<SessionId, LruSession<Outcome>>();
   /** Ends of the LRU list. Recency follows log order. */
-  #oldest: LruSession<Outcome> | undefined;
-  #newest: LruSession<Outcome> | undefined;
+  #oldestSession: LruSession<Outcome> | undefined;
+  #newestSession: LruSession<Outcome> | undefined;
   readonly #maxSessions: number;
   #checksum = 0;
 
@@ -50,9 +50,9 @@ export class Sessions<Outcome> {
   /** Opens a session with `outcome` as the result of sequence number 0. Returns whether a session was evicted. */
   open(id: SessionId, outcome: Outcome): boolean {
     const full = this.#byId.size >= this.#maxSessions;
-    if (full && this.#oldest !== undefined) {
-      const { id: oldest, seq } = this.#oldest;
-      this.#unlink(this.#oldest);
+    if (full && this.#oldestSession !== undefined) {
+      const { id: oldest, seq } = this.#oldestSession;
+      this.#unlink(this.#oldestSession);
       this.#byId.delete(oldest);
       this.#checksum = (this.#checksum - mixHash(oldest, seq)) | 0;
     }
@@ -62,18 +62,18 @@ export class Sessions<Outcome> {
 
   /** Records the outcome of the session's command `seq`. */
   recordOutcome(id: SessionId, seq: number, outcome: Outcome): void {
-    const known = this.#byId.get(id);
-    if (known === undefined) {
-      const session = { id, seq, outcome, older: undefined, newer: undefined };
+    const existing = this.#byId.get(id);
+    if (existing === undefined) {
+      const session = { id, seq, outcome, olderSession: undefined, newerSession: undefined };
       this.#byId.set(id, session);
       this.#linkAsNewest(session);
     } else {
-      this.#checksum = (this.#checksum - mixHash(id, known.seq)) | 0;
-      known.seq = seq;
-      known.outcome = outcome;
-      if (known !== this.#newest) {
-        this.#unlink(known);
-        this.#linkAsNewest(known);
+      this.#checksum = (this.#checksum - mixHash(id, existing.seq)) | 0;
+      existing.seq = seq;
+      existing.outcome = outcome;
+      if (existing !== this.#newestSession) {
+        this.#unlink(existing);
+        this.#linkAsNewest(existing);
       }
     }
     this.#checksum = (this.#checksum + mixHash(id, seq)) | 0;
@@ -81,32 +81,32 @@ export class Sessions<Outcome> {
 
   rows(): SessionRows<Outcome> {
     const rows: [SessionId, number, Outcome][] = [];
-    for (let one = this.#oldest; one !== undefined; one = one.newer)
+    for (let one = this.#oldestSession; one !== undefined; one = one.newerSession)
       rows.push([one.id, one.seq, one.outcome]);
     return rows;
   }
 
   restore(rows: SessionRows<Outcome>): void {
     this.#byId.clear();
-    this.#oldest = undefined;
-    this.#newest = undefined;
+    this.#oldestSession = undefined;
+    this.#newestSession = undefined;
     this.#checksum = 0;
     for (const [id, seq, outcome] of rows) this.recordOutcome(id, seq, outcome);
   }
 
   /** Links the session as the most recently used. */
   #linkAsNewest(session: LruSession<Outcome>): void {
-    session.older = this.#newest;
-    session.newer = undefined;
-    if (this.#newest === undefined) this.#oldest = session;
-    else this.#newest.newer = session;
-    this.#newest = session;
+    session.olderSession = this.#newestSession;
+    session.newerSession = undefined;
+    if (this.#newestSession === undefined) this.#oldestSession = session;
+    else this.#newestSession.newerSession = session;
+    this.#newestSession = session;
   }
 
-  #unlink({ older, newer }: LruSession<Outcome>): void {
-    if (older === undefined) this.#oldest = newer;
-    else older.newer = newer;
-    if (newer === undefined) this.#newest = older;
-    else newer.older = older;
+  #unlink({ olderSession, newerSession }: LruSession<Outcome>): void {
+    if (olderSession === undefined) this.#oldestSession = newerSession;
+    else olderSession.newerSession = newerSession;
+    if (newerSession === undefined) this.#newestSession = olderSession;
+    else newerSession.olderSession = olderSession;
   }
 }

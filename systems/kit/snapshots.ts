@@ -28,7 +28,7 @@ interface Chunk {
 export class Snapshots<State extends Json> {
   readonly #disk: Disk;
   readonly #isValidState: (json: Json | undefined) => json is State;
-  #newest: Snapshot | undefined;
+  #newestSnapshot: Snapshot | undefined;
   #pendingWrite: (PendingSnapshot<State> & { readonly token: DiskToken }) | undefined;
   #incomingSnapshot: PartialSnapshot | undefined;
 
@@ -39,7 +39,7 @@ export class Snapshots<State extends Json> {
 
   /** The newest durable snapshot. */
   get latest(): Snapshot | undefined {
-    return this.#newest;
+    return this.#newestSnapshot;
   }
 
   get isWriting(): boolean {
@@ -57,25 +57,25 @@ export class Snapshots<State extends Json> {
     const text = decodeText(records[0]!.payload) ?? '';
     const content = decodeSnapshot(text, this.#isValidState);
     if (content === undefined) throw new CorruptFile(SNAPSHOT_FILE, 0, 'not a snapshot');
-    this.#newest = { position: content.position, text };
+    this.#newestSnapshot = { position: content.position, text };
     return content;
   }
 
   /** Starts writing a snapshot. Must not be called while `isWriting`. */
-  write(written: PendingSnapshot<State>): void {
+  write(writtenSnapshot: PendingSnapshot<State>): void {
     this.#pendingWrite = {
-      ...written,
-      token: this.#disk.replace(SNAPSHOT_FILE, encodeTextRecord(written.snapshot.text)),
+      ...writtenSnapshot,
+      token: this.#disk.replace(SNAPSHOT_FILE, encodeTextRecord(writtenSnapshot.snapshot.text)),
     };
   }
 
   /** Handles a disk completion. Returns the snapshot that became durable if the token belongs to this file. */
   onDiskCompletion(token: DiskToken): PendingSnapshot<State> | undefined {
-    const written = this.#pendingWrite;
-    if (written?.token !== token) return undefined;
-    this.#newest = written.snapshot;
+    const pendingWrite = this.#pendingWrite;
+    if (pendingWrite?.token !== token) return undefined;
+    this.#newestSnapshot = pendingWrite.snapshot;
     this.#pendingWrite = undefined;
-    return written;
+    return pendingWrite;
   }
 
   /**

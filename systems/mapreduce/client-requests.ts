@@ -25,7 +25,7 @@ export class ClientRequests {
   readonly #ledger: Ledger;
   readonly #store: OutputStore;
   /** Pending requests by job number. */
-  readonly #waiting = new Map<number, WaitingRequest[]>();
+  readonly #waitingRequests = new Map<number, WaitingRequest[]>();
 
   constructor(env: MarkingEnv, settings: Settings, registry: Registry, ledger: Ledger, store: OutputStore) {
     this.#env = env;
@@ -45,17 +45,17 @@ export class ClientRequests {
 
   /** Responds to the requests that are waiting for `job`. */
   jobEnded(job: JobState): void {
-    const waiting = this.#waiting.get(job.number) ?? [];
-    this.#waiting.delete(job.number);
+    const waiting = this.#waitingRequests.get(job.number) ?? [];
+    this.#waitingRequests.delete(job.number);
     for (const { request, withText } of waiting) this.#replyWhenDone(request, job, withText);
   }
 
   #run(id: RequestId, { key, spec }: Extract<Request, { f: 'run' }>): void {
-    const known = this.#registry.byId(key);
-    if (known !== undefined) {
+    const existing = this.#registry.byId(key);
+    if (existing !== undefined) {
       this.#env.reached('job-known');
-      if (JSON.stringify(known.spec.json) === JSON.stringify(spec.json))
-        this.#replyWhenDone(id, known, false);
+      if (JSON.stringify(existing.spec.json) === JSON.stringify(spec.json))
+        this.#replyWhenDone(id, existing, false);
       else this.#reply(id, { refused: 'job-differs', why: `a different job already has the ID ${key}` });
       return;
     }
@@ -81,10 +81,10 @@ export class ClientRequests {
       this.#ledger.whenDurable(() => this.#reply(request, { ok: this.#resultOf(job, withText) }));
       return;
     }
-    const waiting = this.#waiting.get(job.number) ?? [];
+    const waiting = this.#waitingRequests.get(job.number) ?? [];
     waiting.push({ request, withText });
     if (waiting.length > MAX_WAITING_REQUESTS) waiting.shift();
-    this.#waiting.set(job.number, waiting);
+    this.#waitingRequests.set(job.number, waiting);
   }
 
   #resultOf(job: JobState, withText: boolean): Result {

@@ -21,7 +21,7 @@ const BACKOFF_MS = 20;
 interface Operation {
   readonly invocation: Invocation;
   readonly deadline: number;
-  readonly done: (completion: Completion) => void;
+  readonly onCompletion: (completion: Completion) => void;
   mayHaveApplied: boolean;
   lastFailure: string;
 }
@@ -37,12 +37,12 @@ export class MapReduceClient implements Client {
     this.#settings = settings;
   }
 
-  invoke(invocation: Invocation, timeout: number, done: (completion: Completion) => void): void {
+  invoke(invocation: Invocation, timeout: number, onCompletion: (completion: Completion) => void): void {
     const deadline = this.#env.now() + timeout;
     const operation: Operation = {
       invocation,
       deadline,
-      done,
+      onCompletion,
       mayHaveApplied: false,
       lastFailure: 'unreachable',
     };
@@ -113,7 +113,7 @@ export class MapReduceClient implements Client {
 
   #finish(operation: Operation, completion: Completion): void {
     this.#operation = undefined;
-    operation.done(completion);
+    operation.onCompletion(completion);
   }
 }
 

@@ -13,9 +13,9 @@ import {
 } from './testing/jobs.ts';
 
 function expectCorrectOutput(cluster: Cluster, key = 'j', job: Json = JOB): void {
-  const { found, sequential } = actualAndExpectedOutput(cluster, key, job);
+  const { actual, sequential } = actualAndExpectedOutput(cluster, key, job);
   expect(sequential).not.toBeNull();
-  expect(found).toEqual(sequential);
+  expect(actual).toEqual(sequential);
 }
 
 const WORD_COUNT_JOB = { kind: 'word-count', reducers: 2, texts: ['a b a\n', 'b a\n'] };
@@ -29,8 +29,8 @@ test('a MapReduce job runs, and its output is returned and can be read', () => {
   expect([type, node]).toEqual(['ok', 'n1']);
   const counters = { lines: 2, pairs: 5, keys: 2, out: 2 };
   expect(value).toMatchObject({ counters });
-  const { found } = actualAndExpectedOutput(cluster, 'j', WORD_COUNT_JOB);
-  const texts = (found as { readonly parts: readonly { readonly text: string }[] }).parts.map(
+  const { actual } = actualAndExpectedOutput(cluster, 'j', WORD_COUNT_JOB);
+  const texts = (actual as { readonly parts: readonly { readonly text: string }[] }).parts.map(
     ({ text }) => text,
   );
   expect(texts.join('').split('\n').sort()).toEqual(['', 'a\t3', 'b\t2']);
@@ -57,10 +57,10 @@ test('several concurrent MapReduce jobs of every kind complete', () => {
 
 test('a MapReduce job that is submitted repeatedly runs only once', () => {
   const cluster = startJobs();
-  const asked = [beginOperation(cluster, 'run', 'j', JOB), beginOperation(cluster, 'run', 'j', JOB)];
-  const first = asked.map((one) => runUntilComplete(cluster, one).value);
-  const again = runUntilComplete(cluster, beginOperation(cluster, 'run', 'j', JOB)).value;
-  expect([first[1], again]).toEqual([first[0], first[0]]);
+  const submissions = [beginOperation(cluster, 'run', 'j', JOB), beginOperation(cluster, 'run', 'j', JOB)];
+  const first = submissions.map((one) => runUntilComplete(cluster, one).value);
+  const secondResult = runUntilComplete(cluster, beginOperation(cluster, 'run', 'j', JOB)).value;
+  expect([first[1], secondResult]).toEqual([first[0], first[0]]);
   expect(cluster.marks['job-accepted']).toBe(1);
   expect(cluster.marks['reduce-done']).toBe(3);
 });
@@ -85,7 +85,7 @@ describe('a worker', () => {
     const cluster = startJobs();
     const job = beginOperation(cluster, 'run', 'j', JOB);
     runUntilMark(cluster, 'map-done', 5);
-    cluster.crashNow('n2', () => ({ operations: 0, torn: 0 }));
+    cluster.crashNow('n2', () => ({ operations: 0, tornBytes: 0 }));
     expect(runUntilComplete(cluster, job).type).toBe('ok');
     expect(cluster.marks['worker-dead']).toBe(1);
     expect(cluster.marks['map-lost']).toBeGreaterThan(0);
@@ -97,7 +97,7 @@ describe('a worker', () => {
     const job = beginOperation(cluster, 'run', 'j', JOB);
     runUntilMark(cluster, 'map-done', 6);
     for (const worker of ['n2', 'n3', 'n4']) {
-      cluster.crashNow(worker, () => ({ operations: 0, torn: 0 }));
+      cluster.crashNow(worker, () => ({ operations: 0, tornBytes: 0 }));
       cluster.getNode(worker).start();
     }
     expect(runUntilComplete(cluster, job).type).toBe('ok');
@@ -110,7 +110,7 @@ describe('a worker', () => {
     const job = beginOperation(cluster, 'run', 'j', JOB);
     runUntilMark(cluster, 'map-done', 6);
     for (const worker of ['n2', 'n3', 'n4']) {
-      cluster.crashNow(worker, () => ({ operations: 0, torn: 20 }));
+      cluster.crashNow(worker, () => ({ operations: 0, tornBytes: 20 }));
       cluster.getNode(worker).start();
     }
     expect(runUntilComplete(cluster, job).type).toBe('ok');
@@ -154,7 +154,7 @@ describe('a worker', () => {
 });
 
 describe('the coordinator', () => {
-  const loseAll = (): { operations: number; torn: number } => ({ operations: 0, torn: 0 });
+  const loseAll = (): { operations: number; tornBytes: number } => ({ operations: 0, tornBytes: 0 });
 
   test.each([1, 4, 6])('a coordinator that restarts after %i map tasks keeps the completed ones', (maps) => {
     const cluster = startJobs();
@@ -205,7 +205,7 @@ describe('the coordinator', () => {
     const cluster = startJobs();
     runUntilComplete(cluster, beginOperation(cluster, 'run', 'j', JOB));
     cluster.getNode('n1').disk.append('log-0', new Uint8Array(30));
-    cluster.crashNow('n1', () => ({ operations: 0, torn: 20 }));
+    cluster.crashNow('n1', () => ({ operations: 0, tornBytes: 20 }));
     cluster.getNode('n1').start();
     expect(cluster.marks['torn-tail']).toBe(1);
     expectCorrectOutput(cluster);
@@ -274,9 +274,9 @@ describe('a user module', () => {
         },
       },
     ],
-  ])('a user module that throws in %s fails its job and crashes no worker', (where, module) => {
-    addModule(`throws in ${where}`, module);
-    const cluster = startJobs({ options: { module: `throws in ${where}` } });
+  ])('a user module that throws in %s fails its job and crashes no worker', (functionName, module) => {
+    addModule(`throws in ${functionName}`, module);
+    const cluster = startJobs({ options: { module: `throws in ${functionName}` } });
     expect(runUntilComplete(cluster, beginOperation(cluster, 'run', 'j', job))).toMatchObject({
       type: 'ok',
       value: { failed: 'Error: boom' },
@@ -285,8 +285,8 @@ describe('a user module', () => {
     expectCorrectOutput(cluster, 'k');
     expect(actualAndExpectedOutput(cluster, 'j', job).sequential).toEqual({ failed: 'Error: boom' });
     // The failure is still reported after a restart.
-    cluster.crashNow('n1', () => ({ operations: 0, torn: 0 }));
+    cluster.crashNow('n1', () => ({ operations: 0, tornBytes: 0 }));
     cluster.getNode('n1').start();
-    expect(actualAndExpectedOutput(cluster, 'j', job).found).toEqual({ failed: 'Error: boom' });
+    expect(actualAndExpectedOutput(cluster, 'j', job).actual).toEqual({ failed: 'Error: boom' });
   });
 });

@@ -168,11 +168,11 @@ export class Coordinator implements Node {
     const scheduler = this.#scheduler;
     const registry = this.#registry;
     if (scheduler.recordHeartbeat(worker, life)) this.#env.reached('worker-restarted');
-    const over = keeps.filter((job) => registry.byNumber(job)?.isOver ?? true);
-    if (over.length > 0) this.#send(worker, { type: 'forget', jobs: over });
+    const finishedJobs = keeps.filter((job) => registry.byNumber(job)?.isOver ?? true);
+    if (finishedJobs.length > 0) this.#send(worker, { type: 'forget', jobs: finishedJobs });
     const assigned = scheduler.attemptOf(worker);
     if (assigned !== undefined) {
-      if (running?.attempt === assigned.number || assigned.age === 0) return;
+      if (running?.attempt === assigned.number || assigned.ageTicks === 0) return;
       // Resend the assignment in case it was lost. Workers ignore duplicates.
       if (assigned.assignment !== undefined) this.#send(worker, assigned.assignment);
       else scheduler.end(assigned.number);
@@ -301,15 +301,15 @@ export class Coordinator implements Node {
   #schedule(): void {
     if (!this.#isServing) return;
     for (const worker of this.#scheduler.idleWorkers) {
-      const next = this.#scheduler.next(worker, this.#registry.openJobs);
+      const next = this.#scheduler.nextTask(worker, this.#registry.openJobs);
       if (next === undefined) continue;
       if (next.backup) this.#env.reached('backup');
       const { job, task } = next;
       const attempt = this.#registry.nextNumber();
       const sources = task.phase === 'reduce' ? job.sources(task.task) : [];
-      const told: AssignMessage = { type: 'assign', attempt, task, spec: job.spec.json, sources };
-      this.#scheduler.start(worker, attempt, task, told);
-      this.#send(worker, told);
+      const assignMessage: AssignMessage = { type: 'assign', attempt, task, spec: job.spec.json, sources };
+      this.#scheduler.start(worker, attempt, task, assignMessage);
+      this.#send(worker, assignMessage);
     }
   }
 

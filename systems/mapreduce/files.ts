@@ -42,11 +42,11 @@ export function readTextPiece(
   bytes: Uint8Array,
   offset: number,
   size: number,
-): { text: string; next: number } {
-  let next = Math.min(bytes.length, offset + size);
+): { text: string; nextOffset: number } {
+  let nextOffset = Math.min(bytes.length, offset + size);
   // Do not split a UTF-8 character. Continuation bytes have the form 10xxxxxx.
-  while (next < bytes.length && (bytes[next]! & 0xc0) === 0x80) next++;
-  return { text: decode(bytes.subarray(offset, next)), next };
+  while (nextOffset < bytes.length && (bytes[nextOffset]! & 0xc0) === 0x80) nextOffset++;
+  return { text: decode(bytes.subarray(offset, nextOffset)), nextOffset };
 }
 
 export function concatenate(pieces: readonly Uint8Array[]): Uint8Array {

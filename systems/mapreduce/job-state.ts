@@ -23,7 +23,7 @@ export class JobState {
   /** The error message, if the job failed. */
   failure: string | undefined;
   /** For each split, the latest completion and whether its output is still available. */
-  readonly #mapCompletions: ({ readonly record: MapRecord; isThere: boolean } | undefined)[];
+  readonly #mapCompletions: ({ readonly record: MapRecord; isAvailable: boolean } | undefined)[];
   readonly #publishedParts: PartRecord[] = [];
   #mapsDone = 0;
   #lines = 0;
@@ -53,13 +53,14 @@ export class JobState {
   get counters(): Counters {
     const lines = this.#lines;
     const pairs = this.#pairs;
-    const sum = (of: 'keys' | 'out'): number => this.#publishedParts.reduce((sum, part) => sum + part[of], 0);
+    const sum = (field: 'keys' | 'out'): number =>
+      this.#publishedParts.reduce((sum, part) => sum + part[field], 0);
     return { lines, pairs, keys: sum('keys'), out: sum('out') };
   }
 
   mapOf(split: number): MapRecord | undefined {
     const done = this.#mapCompletions[split];
-    return done?.isThere === true ? done.record : undefined;
+    return done?.isAvailable === true ? done.record : undefined;
   }
 
   partOf(partition: number): PartRecord | undefined {
@@ -87,16 +88,16 @@ export class JobState {
   recordMap(record: MapRecord): void {
     const before = this.#mapCompletions[record.map];
     this.#mapsDone++;
-    if (before?.isThere === false) this.#adjustCounters(before.record, -1);
+    if (before?.isAvailable === false) this.#adjustCounters(before.record, -1);
     this.#adjustCounters(record, 1);
-    this.#mapCompletions[record.map] = { record, isThere: true };
+    this.#mapCompletions[record.map] = { record, isAvailable: true };
   }
 
   markMapLost(map: number): void {
     const done = this.#mapCompletions[map];
-    if (done?.isThere !== true) return;
+    if (done?.isAvailable !== true) return;
     this.#mapsDone--;
-    done.isThere = false;
+    done.isAvailable = false;
   }
 
   publish(record: PartRecord): void {
@@ -110,8 +111,8 @@ export class JobState {
       { type: 'accepted', job: number, id, spec: spec.json },
       ...this.#mapCompletions.flatMap((done): LogRecord[] => {
         if (done === undefined) return [];
-        const { record, isThere } = done;
-        return isThere ? [record] : [record, { type: 'lost', job: number, map: record.map }];
+        const { record, isAvailable } = done;
+        return isAvailable ? [record] : [record, { type: 'lost', job: number, map: record.map }];
       }),
       ...this.#publishedParts,
       ...(failure === undefined ? [] : [{ type: 'failed', job: number, why: failure } as const]),
@@ -119,7 +120,7 @@ export class JobState {
   }
 
   get #completedMaps(): readonly MapRecord[] {
-    return this.#mapCompletions.flatMap((done) => (done?.isThere === true ? [done.record] : []));
+    return this.#mapCompletions.flatMap((done) => (done?.isAvailable === true ? [done.record] : []));
   }
 
   #adjustCounters({ lines, pairs }: MapRecord, sign: 1 | -1): void {

@@ -35,7 +35,7 @@ export class Ledger {
   #logRecordCount = 0;
   #pendingSync: { readonly token: DiskToken; readonly upTo: number } | undefined;
   #pendingCheckpoint: DiskToken | undefined;
-  readonly #waiting: { readonly upTo: number; readonly then: () => void }[] = [];
+  readonly #waiters: { readonly upTo: number; readonly callback: () => void }[] = [];
 
   constructor(options: LedgerOptions) {
     this.#options = options;
@@ -60,18 +60,18 @@ export class Ledger {
 
   /** Applies a record and appends it to the log. */
   append(record: LogRecord): void {
-    const trouble = this.#options.apply(record);
-    if (trouble !== undefined) throw new Error(`the coordinator created an invalid record: ${trouble}`);
+    const problem = this.#options.apply(record);
+    if (problem !== undefined) throw new Error(`the coordinator created an invalid record: ${problem}`);
     this.#options.disk.append(logFile(this.#log), encodeJson(record));
     this.writtenCount++;
     this.#logRecordCount++;
     this.#sync();
   }
 
-  /** Calls `then` once everything appended so far is durable, which may be immediately. */
-  whenDurable(then: () => void): void {
-    if (this.durableCount === this.writtenCount) then();
-    else this.#waiting.push({ upTo: this.writtenCount, then });
+  /** Calls `callback` once everything appended so far is durable, which may be immediately. */
+  whenDurable(callback: () => void): void {
+    if (this.durableCount === this.writtenCount) callback();
+    else this.#waiters.push({ upTo: this.writtenCount, callback });
   }
 
   /** Handles a disk completion. Returns false if the token does not belong to the ledger. */
@@ -85,8 +85,8 @@ export class Ledger {
     if (token !== this.#pendingSync?.token) return false;
     this.durableCount = this.#pendingSync.upTo;
     this.#pendingSync = undefined;
-    while (this.#waiting.length > 0 && this.#waiting[0]!.upTo <= this.durableCount)
-      this.#waiting.shift()!.then();
+    while (this.#waiters.length > 0 && this.#waiters[0]!.upTo <= this.durableCount)
+      this.#waiters.shift()!.callback();
     this.#sync();
     if (this.durableCount === this.writtenCount) this.#checkpointIfDue();
     return true;
@@ -144,7 +144,7 @@ export class Ledger {
 
   #replayRecord(json: Json | undefined, file: string, offset: number): void {
     const record = parseRecord(json);
-    const trouble = record === undefined ? 'not a record of this log' : this.#options.apply(record);
-    if (trouble !== undefined) throw new CorruptFile(file, offset, trouble);
+    const problem = record === undefined ? 'not a record of this log' : this.#options.apply(record);
+    if (problem !== undefined) throw new CorruptFile(file, offset, problem);
   }
 }

@@ -19,16 +19,16 @@ export class MapTask implements RunningTask {
   #isReported = false;
 
   constructor(
-    place: TaskContext,
+    context: TaskContext,
     { attempt, name, spec }: { attempt: number; name: TaskName; spec: JobSpec },
     read: (file: string) => string | undefined,
   ) {
-    this.#context = place;
+    this.#context = context;
     this.attempt = attempt;
     this.name = name;
     this.#spec = spec;
     this.#read = read;
-    this.#report = new RepeatingMessage(place.env);
+    this.#report = new RepeatingMessage(context.env);
   }
 
   work(): boolean {
@@ -74,8 +74,8 @@ export class MapTask implements RunningTask {
     this.#sendReport({ type: 'mapped', attempt, task: name, buckets, lines, pairs });
   }
 
-  #fail(why: string): void {
-    this.#sendReport({ type: 'failed', attempt: this.attempt, job: this.name.job, why });
+  #fail(reason: string): void {
+    this.#sendReport({ type: 'failed', attempt: this.attempt, job: this.name.job, why: reason });
   }
 
   #sendReport(message: Parameters<RepeatingMessage['send']>[1]): void {

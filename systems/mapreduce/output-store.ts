@@ -58,8 +58,8 @@ export class OutputStore {
     return false;
   }
 
-  /** Installs the attempt's file as the partition's output, and calls `then` once that is durable. */
-  rename(attempt: number, task: TaskName, then: () => void): void {
+  /** Installs the attempt's file as the partition's output, and calls `callback` once that is durable. */
+  rename(attempt: number, task: TaskName, callback: () => void): void {
     const file = outputFile(task);
     const token = this.#writesInPlace
       ? this.#disk.sync(file)
@@ -67,15 +67,15 @@ export class OutputStore {
           file,
           encodeRecord(this.#disk.read(this.#fileOf(attempt, task)) ?? new Uint8Array()),
         );
-    this.#pendingRenames.set(token, then);
+    this.#pendingRenames.set(token, callback);
   }
 
   /** Handles a disk completion. Returns false if the token does not belong to the store. */
   onDiskCompletion(token: DiskToken): boolean {
-    const then = this.#pendingRenames.get(token);
+    const callback = this.#pendingRenames.get(token);
     this.#pendingRenames.delete(token);
-    then?.();
-    return then !== undefined;
+    callback?.();
+    return callback !== undefined;
   }
 
   /** Deletes the temporary file of an attempt that has ended. */

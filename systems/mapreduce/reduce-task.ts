@@ -44,15 +44,15 @@ export class ReduceTask implements RunningTask {
   readonly #fetchRequest: RepeatingMessage;
 
   constructor(
-    place: TaskContext,
+    context: TaskContext,
     task: { attempt: number; name: TaskName; spec: JobSpec; sources: readonly MapOutputSource[] },
   ) {
-    this.#context = place;
+    this.#context = context;
     this.attempt = task.attempt;
     this.name = task.name;
     this.#spec = task.spec;
     this.#sources = task.sources;
-    this.#fetchRequest = new RepeatingMessage(place.env);
+    this.#fetchRequest = new RepeatingMessage(context.env);
   }
 
   work(): boolean {
@@ -111,8 +111,11 @@ export class ReduceTask implements RunningTask {
         this.#requestPiece(source);
         return false;
       } else {
-        const own = env.disk.read(bucketFile(this.name.job, source.map, source.attempt, this.name.task));
-        if (own === undefined ? !this.#handleMissingFile() : !this.#takeFile(own)) return false;
+        const localBucket = env.disk.read(
+          bucketFile(this.name.job, source.map, source.attempt, this.name.task),
+        );
+        if (localBucket === undefined ? !this.#handleMissingFile() : !this.#takeFile(localBucket))
+          return false;
       }
     }
   }
@@ -183,13 +186,13 @@ export class ReduceTask implements RunningTask {
       const { text } = readTextPiece(bytes, size, place.settings.chunk);
       this.#fetchRequest.send(place.coordinator, { type: 'write', attempt, task, offset: size, text });
     } else {
-      const { keys, outputLines: out } = run;
+      const { keys, outputLines } = run;
       this.#fetchRequest.send(place.coordinator, {
         type: 'reduced',
         attempt,
         task,
         keys,
-        out,
+        out: outputLines,
         ...checksumOf(bytes),
       });
     }
@@ -210,10 +213,10 @@ export class ReduceTask implements RunningTask {
     });
   }
 
-  #fail(why: string): void {
+  #fail(reason: string): void {
     this.#stage = { at: 'ended' };
     const { attempt, name } = this;
     const place = this.#context;
-    this.#fetchRequest.send(place.coordinator, { type: 'failed', attempt, job: name.job, why });
+    this.#fetchRequest.send(place.coordinator, { type: 'failed', attempt, job: name.job, why: reason });
   }
 }

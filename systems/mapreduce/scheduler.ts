@@ -15,7 +15,7 @@ export interface Attempt {
   /** The assignment message, kept for resending. Undefined for an adopted attempt. */
   readonly assignment: AssignMessage | undefined;
   /** The number of ticks since the attempt was assigned. */
-  age: number;
+  ageTicks: number;
 }
 
 export interface NextTask {
@@ -28,7 +28,7 @@ interface Worker {
   readonly id: NodeId;
   /** Identifies the worker's process. Undefined until the first heartbeat. */
   incarnation: number | undefined;
-  alive: boolean;
+  isAlive: boolean;
   /** The number of ticks since the last heartbeat. */
   silentTicks: number;
   attempt: Attempt | undefined;
@@ -44,7 +44,7 @@ export class Scheduler {
     this.#workers = new Map(
       workers.map((id) => [
         id,
-        { id, incarnation: undefined, alive: false, silentTicks: 0, attempt: undefined },
+        { id, incarnation: undefined, isAlive: false, silentTicks: 0, attempt: undefined },
       ]),
     );
     this.#deadTimeout = deadAfter;
@@ -53,7 +53,9 @@ export class Scheduler {
 
   /** The live workers that have no task. */
   get idleWorkers(): readonly NodeId[] {
-    return [...this.#workers.values()].flatMap(({ id, alive, attempt }) => (alive && !attempt ? [id] : []));
+    return [...this.#workers.values()].flatMap(({ id, isAlive, attempt }) =>
+      isAlive && !attempt ? [id] : [],
+    );
   }
 
   get runningAttempts(): readonly Attempt[] {
@@ -65,13 +67,13 @@ export class Scheduler {
   }
 
   /** Records a heartbeat. If the worker has restarted, drops its attempt and returns true. */
-  recordHeartbeat(id: NodeId, life: number): boolean {
+  recordHeartbeat(id: NodeId, incarnation: number): boolean {
     const worker = this.#workers.get(id);
     if (worker === undefined) return false;
-    const isAnother = worker.incarnation !== undefined && worker.incarnation !== life;
+    const isAnother = worker.incarnation !== undefined && worker.incarnation !== incarnation;
     if (isAnother) worker.attempt = undefined;
-    worker.incarnation = life;
-    worker.alive = true;
+    worker.incarnation = incarnation;
+    worker.isAlive = true;
     worker.silentTicks = 0;
     return isAnother;
   }
@@ -80,18 +82,19 @@ export class Scheduler {
   tick(): readonly NodeId[] {
     const dead: NodeId[] = [];
     for (const worker of this.#workers.values()) {
-      if (worker.attempt !== undefined) worker.attempt.age++;
-      if (!worker.alive || ++worker.silentTicks < this.#deadTimeout) continue;
-      worker.alive = false;
+      if (worker.attempt !== undefined) worker.attempt.ageTicks++;
+      if (!worker.isAlive || ++worker.silentTicks < this.#deadTimeout) continue;
+      worker.isAlive = false;
       worker.attempt = undefined;
       dead.push(worker.id);
     }
     return dead;
   }
 
-  start(id: NodeId, number: number, task: TaskName, told?: AssignMessage): void {
+  start(id: NodeId, number: number, task: TaskName, assignMessage?: AssignMessage): void {
     const worker = this.#workers.get(id);
-    if (worker !== undefined) worker.attempt = { number, worker: id, task, assignment: told, age: 0 };
+    if (worker !== undefined)
+      worker.attempt = { number, worker: id, task, assignment: assignMessage, ageTicks: 0 };
   }
 
   end(number: number): void {
@@ -104,7 +107,7 @@ export class Scheduler {
    * Chooses a task for an idle worker: jobs in order, and maps before reduces. If every remaining task is already
    * running, chooses a backup of a long-running task (§3.6).
    */
-  next(worker: NodeId, jobs: readonly JobState[]): NextTask | undefined {
+  nextTask(worker: NodeId, jobs: readonly JobState[]): NextTask | undefined {
     const running = this.runningAttempts;
     const attempts = (name: TaskName): readonly Attempt[] =>
       running.filter(({ task }) => isSameTask(task, name));
@@ -114,9 +117,10 @@ export class Scheduler {
     }
     for (const job of jobs) {
       for (const task of runnableTasks(job)) {
-        const [only, another] = attempts(task);
-        if (only === undefined || another !== undefined || only.worker === worker) continue;
-        if (only.age >= this.#backupTimeoutTicks) return { job, task, backup: true };
+        const [firstAttempt, secondAttempt] = attempts(task);
+        if (firstAttempt === undefined || secondAttempt !== undefined || firstAttempt.worker === worker)
+          continue;
+        if (firstAttempt.ageTicks >= this.#backupTimeoutTicks) return { job, task, backup: true };
       }
     }
     return undefined;

@@ -159,8 +159,17 @@ export class Worker implements Node {
       return { type: 'gone', reader, map, attempt };
     }
     this.#lastServedFile = { file, bytes };
-    const { text, next } = readTextPiece(bytes, offset, this.#settings.chunk);
-    return { type: 'piece', reader, map, attempt, offset, text, next, end: next >= bytes.length };
+    const { text, nextOffset } = readTextPiece(bytes, offset, this.#settings.chunk);
+    return {
+      type: 'piece',
+      reader,
+      map,
+      attempt,
+      offset,
+      text,
+      next: nextOffset,
+      end: nextOffset >= bytes.length,
+    };
   }
 
   #forgetJobs(jobs: readonly number[]): void {
@@ -181,10 +190,10 @@ export class Worker implements Node {
   #sendHeartbeat(): void {
     this.#beatTimer = this.#env.setTimer(this.#settings.heartbeat);
     const task = this.#task;
-    const life = this.#incarnation;
+    const incarnation = this.#incarnation;
     const keeps = this.#jobsWithFiles;
     const place = this.#context;
     const running = task === undefined ? null : extendObject(task.name, { attempt: task.attempt });
-    this.#env.send(place.coordinator, { type: 'beat', life, running, keeps: [...keeps] });
+    this.#env.send(place.coordinator, { type: 'beat', life: incarnation, running, keeps: [...keeps] });
   }
 }

@@ -10,7 +10,7 @@ export class ArbiterRequest {
   readonly #env: Env;
   readonly #arbiter: NodeId;
   readonly #interval: number;
-  #pendingRequest: { readonly plea: ArbiterCommand; readonly ask: number } | undefined;
+  #pendingRequest: { readonly command: ArbiterCommand; readonly requestNumber: number } | undefined;
   #timer: TimerId | undefined;
 
   constructor(env: Env, arbiter: NodeId, interval: number) {
@@ -21,12 +21,15 @@ export class ArbiterRequest {
 
   /** The outstanding request, if any. */
   get pendingCommand(): ArbiterCommand | undefined {
-    return this.#pendingRequest?.plea;
+    return this.#pendingRequest?.command;
   }
 
-  request(plea: ArbiterCommand): void {
+  request(arbiterCommand: ArbiterCommand): void {
     // A random ID from a wide range avoids collisions with requests from before a restart.
-    this.#pendingRequest = { plea, ask: Math.floor(this.#env.random('question') * 2 ** 48) };
+    this.#pendingRequest = {
+      command: arbiterCommand,
+      requestNumber: Math.floor(this.#env.random('question') * 2 ** 48),
+    };
     this.#send();
   }
 
@@ -38,9 +41,9 @@ export class ArbiterRequest {
 
   /** Closes and returns the request that the verdict answers. Returns undefined for a stale verdict. */
   takeAnsweredCommand({ ask }: Verdict): ArbiterCommand | undefined {
-    const plea = this.#pendingRequest?.ask === ask ? this.#pendingRequest.plea : undefined;
-    if (plea !== undefined) this.close();
-    return plea;
+    const command = this.#pendingRequest?.requestNumber === ask ? this.#pendingRequest.command : undefined;
+    if (command !== undefined) this.close();
+    return command;
   }
 
   /** Handles a timer. Returns whether it was the retry timer. */
@@ -53,7 +56,10 @@ export class ArbiterRequest {
 
   #send(): void {
     if (this.#pendingRequest === undefined) return;
-    this.#env.send(this.#arbiter, { ...this.#pendingRequest.plea, ask: this.#pendingRequest.ask });
+    this.#env.send(this.#arbiter, {
+      ...this.#pendingRequest.command,
+      ask: this.#pendingRequest.requestNumber,
+    });
     if (this.#timer !== undefined) this.#env.cancelTimer(this.#timer);
     this.#timer = this.#env.setTimer(this.#interval);
   }

@@ -18,7 +18,7 @@ export class Arbiter implements Node {
   #record: ArbiterRecord = INITIAL_RECORD;
   #isWriting = false;
   /** Unprocessed requests. Only each node's newest is kept, because a node has one request outstanding at a time. */
-  readonly #waiting = new Map<NodeId, ArbiterMessage>();
+  readonly #waitingRequests = new Map<NodeId, ArbiterMessage>();
 
   constructor(env: MarkingEnv, bugs: Bugs) {
     this.#env = env;
@@ -46,7 +46,7 @@ export class Arbiter implements Node {
   onMessage(from: NodeId, json: Json): void {
     const message = this.#env.peers.includes(from) ? parseMessage(json) : undefined;
     if (message?.type === 'go-live' || message?.type === 'arm') {
-      this.#waiting.set(from, message);
+      this.#waitingRequests.set(from, message);
       this.#serveWaiting();
     } else {
       this.#env.log('ignored a message that is not for an arbiter', { from });
@@ -72,30 +72,30 @@ export class Arbiter implements Node {
   }
 
   #serveWaiting(): void {
-    for (const [from, plea] of this.#waiting) {
+    for (const [from, request] of this.#waitingRequests) {
       if (this.#isWriting && !this.#bugs.has('non-atomic-test-and-set')) return;
-      this.#waiting.delete(from);
-      this.#decideRequest(from, plea);
+      this.#waitingRequests.delete(from);
+      this.#decideRequest(from, request);
     }
   }
 
-  #decideRequest(from: NodeId, plea: ArbiterMessage): void {
-    const record = tryGrant(this.#record, from, plea);
+  #decideRequest(from: NodeId, request: ArbiterMessage): void {
+    const record = tryGrant(this.#record, from, request);
     if (record === undefined) {
-      if (plea.type === 'go-live') this.#env.reached('test-and-set-lost');
-      this.#answer(from, plea, false);
+      if (request.type === 'go-live') this.#env.reached('test-and-set-lost');
+      this.#answer(from, request, false);
       return;
     }
     const set = (): void => {
-      const tookOver = plea.type === 'go-live' && this.#record.backup === from;
+      const tookOver = request.type === 'go-live' && this.#record.backup === from;
       this.#isWriting = false;
       this.#record = record;
-      this.#env.log(plea.type === 'arm' ? 'armed' : 'granted', record);
-      this.#answer(from, plea, true);
-      this.#env.reached(plea.type === 'arm' ? 'flag-armed' : tookOver ? 'backup-won' : 'primary-won');
+      this.#env.log(request.type === 'arm' ? 'armed' : 'granted', record);
+      this.#answer(from, request, true);
+      this.#env.reached(request.type === 'arm' ? 'flag-armed' : tookOver ? 'backup-won' : 'primary-won');
       this.#serveWaiting();
     };
-    if (plea.type === 'go-live' && this.#bugs.has('arbiter-forgets')) {
+    if (request.type === 'go-live' && this.#bugs.has('arbiter-forgets')) {
       set();
       return;
     }

@@ -10,7 +10,7 @@ const MAX_DIGESTS = 16;
 export class Digests {
   readonly #digests: Digest[] = [];
 
-  get recent(): readonly Digest[] {
+  get recentDigests(): readonly Digest[] {
     return this.#digests;
   }
 

@@ -64,7 +64,7 @@ export class BackupFeed implements FailoverBackup {
   }
 
   /** The last log position that is durable on the follower. */
-  get acknowledged(): number {
+  get acknowledgedPosition(): number {
     return this.#durablePosition;
   }
 
@@ -86,8 +86,8 @@ export class BackupFeed implements FailoverBackup {
   /** Flow control: whether the follower is so far behind that the primary must wait. */
   get isLagging(): boolean {
     const { lagBound } = this.#settings;
-    const behind = this.#store.log.lastIndex + 1 - this.firstNeededPosition;
-    return behind >= (this.isStreaming ? lagBound : lagBound * TRANSFER_LAG_FACTOR);
+    const lag = this.#store.log.lastIndex + 1 - this.firstNeededPosition;
+    return lag >= (this.isStreaming ? lagBound : lagBound * TRANSFER_LAG_FACTOR);
   }
 
   /** Time in ms since the follower's last message, measured in heartbeats. */

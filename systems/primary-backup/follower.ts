@@ -22,7 +22,7 @@ interface IncomingTransfer {
   readonly size: number;
   at: number;
   text: string;
-  installing: boolean;
+  isInstalling: boolean;
 }
 
 export class Follower {
@@ -61,13 +61,13 @@ export class Follower {
       this.#env.send(from, { type: 'state-ack', epoch, transfer, received: size, installed: true });
       return;
     }
-    if (this.#incomingTransfer?.installing === true) return;
+    if (this.#incomingTransfer?.isInstalling === true) return;
     if (
       this.#incomingTransfer?.from !== from ||
       this.#incomingTransfer.epoch !== epoch ||
       this.#incomingTransfer.transfer !== transfer
     )
-      this.#incomingTransfer = { from, epoch, transfer, size, at, text: '', installing: false };
+      this.#incomingTransfer = { from, epoch, transfer, size, at, text: '', isInstalling: false };
     const incoming = this.#incomingTransfer;
     if (offset === incoming.text.length && incoming.text.length + data.length <= size) {
       incoming.text += data;
@@ -82,7 +82,7 @@ export class Follower {
   installIncoming(): void {
     const incoming = this.#incomingTransfer;
     const store = this.#store;
-    if (incoming === undefined || incoming.installing || incoming.text.length < incoming.size) return;
+    if (incoming === undefined || incoming.isInstalling || incoming.text.length < incoming.size) return;
     if (!store.canInstall) return;
     const state = parseJson(incoming.text);
     if (!isState(state)) {
@@ -90,7 +90,7 @@ export class Follower {
       this.#incomingTransfer = undefined;
       return;
     }
-    incoming.installing = true;
+    incoming.isInstalling = true;
     store.install(incoming.epoch, incoming.at, state);
   }
 
@@ -108,7 +108,7 @@ export class Follower {
   stopFollowing(): void {
     this.#earlyBatches.clear();
     this.#primary = undefined;
-    if (this.#incomingTransfer?.installing !== true) this.#incomingTransfer = undefined;
+    if (this.#incomingTransfer?.isInstalling !== true) this.#incomingTransfer = undefined;
   }
 
   #appendEntries(first: number, entries: readonly Entry[]): void {

@@ -16,7 +16,7 @@ test(
       const result = fuzz({ seed: `primary-backup ${seed}` });
       expectNoProblem(seed, result);
       for (const mark of Object.keys(result.marks)) reached.add(mark);
-      operations += result.completed;
+      operations += result.completedCount;
     }
     if (seeds.length < 100) return;
     // Check that the runs were meaningful: operations succeeded, and every mark was reached.
@@ -25,6 +25,6 @@ test(
   },
 );
 
-test('the same seed gives the same run', () => {
+test('fuzzing primary-backup twice with the same seed gives the same run', () => {
   expect(fuzz({ seed: 'again' }).log).toEqual(fuzz({ seed: 'again' }).log);
 });

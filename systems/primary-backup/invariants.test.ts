@@ -116,22 +116,22 @@ test('a node that replays its log to a different state is a violation', () => {
 
 test('the evidence of a violated invariant names the nodes and their statuses', () => {
   const [onePrimary, statesAgree] = invariants.map((make) => make());
-  const look = (node: string, facts: Json) => ({
+  const sampleOf = (node: string, facts: Json) => ({
     node,
     time: 0,
     index: 0,
     state: 'up',
     status: { ...DEFAULT_STATUS, facts },
   });
-  onePrimary!.observe(look('n2', { served: [5] }));
-  expect(onePrimary!.observe(look('n3', { served: [5] }))).toEqual({
+  onePrimary!.observe(sampleOf('n2', { served: [5] }));
+  expect(onePrimary!.observe(sampleOf('n3', { served: [5] }))).toEqual({
     what: 'n2 and n3 both served in epoch 5',
     nodes: ['n2', 'n3'],
     evidence: { epoch: 5, primaries: ['n2', 'n3'] },
   });
-  statesAgree!.observe(look('n2', { digests: [[5, 8, 1]] }));
+  statesAgree!.observe(sampleOf('n2', { digests: [[5, 8, 1]] }));
   expect(statesAgree!.compared).toBe(0);
-  expect(statesAgree!.observe(look('n4', { digests: [[5, 8, -2]] }))).toEqual({
+  expect(statesAgree!.observe(sampleOf('n4', { digests: [[5, 8, -2]] }))).toEqual({
     what: 'n2 and n4 had different states at position 8 of epoch 5',
     nodes: ['n2', 'n4'],
     evidence: { epoch: 5, position: 8, digests: [1, -2] },

@@ -79,7 +79,7 @@ export type Message =
 
 /** Size limits, above anything that a correct primary sends. */
 const MAX_ENTRIES = 65_536;
-const MAX_CHUNK = 1_048_576;
+const MAX_CHUNK_LENGTH = 1_048_576;
 const MAX_STATE_SIZE = 268_435_456;
 
 export function parseMessage(json: Carried): Message | undefined {
@@ -119,7 +119,7 @@ function isValidMessage(json: { readonly [key: string]: Json }): json is Message
         json.size <= MAX_STATE_SIZE &&
         isCount(json.offset) &&
         typeof json.data === 'string' &&
-        json.data.length <= MAX_CHUNK
+        json.data.length <= MAX_CHUNK_LENGTH
       );
     case 'state-ack':
       return isCount(json.transfer) && isCount(json.received) && typeof json.installed === 'boolean';

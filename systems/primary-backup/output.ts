@@ -17,7 +17,7 @@ import type { Store } from './store.ts';
 
 /** The backup that can take over, with the last log position that it acknowledged. */
 export interface FailoverBackup {
-  readonly acknowledged: number;
+  readonly acknowledgedPosition: number;
 }
 
 interface HeldOutput {
@@ -47,7 +47,7 @@ export class Output {
   get releasablePosition(): number {
     const onOwnDisk = this.#store.log.durableIndex;
     if (this.guard === undefined || this.#bugs.has('no-output-rule')) return onOwnDisk;
-    return Math.min(onOwnDisk, this.guard.acknowledged);
+    return Math.min(onOwnDisk, this.guard.acknowledgedPosition);
   }
 
   /** The last position whose output may have been seen. */
@@ -55,7 +55,7 @@ export class Output {
     return this.#lastReleased;
   }
 
-  get waiting(): number {
+  get heldCount(): number {
     return this.#heldOutputs.length - this.#firstHeldIndex;
   }
 
@@ -65,17 +65,17 @@ export class Output {
 
   /** Sends the outputs that the output rule allows. */
   release(): void {
-    const { releasablePosition: cleared } = this;
-    this.#lastReleased = Math.max(this.#lastReleased, cleared);
+    const { releasablePosition } = this;
+    this.#lastReleased = Math.max(this.#lastReleased, releasablePosition);
     while (
       this.#firstHeldIndex < this.#heldOutputs.length &&
-      this.#heldOutputs[this.#firstHeldIndex]!.position <= cleared
+      this.#heldOutputs[this.#firstHeldIndex]!.position <= releasablePosition
     ) {
       const { request, outcome } = this.#heldOutputs[this.#firstHeldIndex++]!;
       this.#env.reply(request, outcome);
     }
     if (
-      this.waiting > 0 &&
+      this.heldCount > 0 &&
       this.#heldOutputs[this.#firstHeldIndex]!.position <= this.#store.log.durableIndex
     ) {
       this.#env.reached('output-held');
@@ -88,7 +88,7 @@ export class Output {
 
   /** Replies `unknown` to all held requests: another node may be primary by now, with or without their entries. */
   abandon(): void {
-    if (this.waiting > 0) this.#env.reached('fate-unknown');
+    if (this.heldCount > 0) this.#env.reached('fate-unknown');
     for (const { request } of this.#heldOutputs.slice(this.#firstHeldIndex)) {
       this.#env.reply(request, { unknown: 'lost-leadership' });
     }

@@ -75,7 +75,7 @@ export class Primary {
 
   onRequest(request: RequestId, input: Input): void {
     const { env, settings } = this.#dependencies;
-    if (this.output.waiting + this.#queue.length >= settings.maxPending) {
+    if (this.output.heldCount + this.#queue.length >= settings.maxPending) {
       env.reached('overloaded');
       env.reply(request, { refused: 'overloaded' });
     } else if (this.#queue.length > 0 || this.#feed?.isLagging === true) {
@@ -158,7 +158,7 @@ export class Primary {
 
   #isInSync(feed: BackupFeed): boolean {
     if (this.#dependencies.bugs.has('rearm-too-early')) return feed.isStreaming;
-    return this.output.guard === feed && feed.acknowledged >= this.output.lastReleasedPosition;
+    return this.output.guard === feed && feed.acknowledgedPosition >= this.output.lastReleasedPosition;
   }
 
   #tick(): void {
@@ -173,8 +173,8 @@ export class Primary {
       }
     }
     this.#feed?.tick();
-    const wanted = this.#feed === undefined;
-    for (const id of replicas) env.send(id, { type: 'presence', epoch: this.#epoch, wanted });
+    const wantsBackup = this.#feed === undefined;
+    for (const id of replicas) env.send(id, { type: 'presence', epoch: this.#epoch, wanted: wantsBackup });
   }
 
   /** Drops the follower. Safe only if the arbiter has not been asked to arm the flag for it, or has refused. */

@@ -98,8 +98,8 @@ export class Replica implements Node {
   onRequest(request: RequestId, body: Json): void {
     const input = parseRequest(body);
     if (input === undefined) {
-      const why = 'no such operation, or its session, seq, key or value is missing or malformed';
-      this.#env.reply(request, { refused: 'bad-request', why });
+      const reason = 'no such operation, or its session, seq, key or value is missing or malformed';
+      this.#env.reply(request, { refused: 'bad-request', why: reason });
     } else if (this.#role === 'primary') this.#primary.onRequest(request, input);
     else this.#env.reply(request, { refused: 'not-leader', leader: this.#leader });
   }
@@ -136,7 +136,7 @@ export class Replica implements Node {
       logEnd: store.log.lastIndex,
       commit: role === 'primary' ? this.#primary.output.releasablePosition : store.log.durableIndex,
       applied: store.appliedIndex,
-      facts: { served: this.#servedEpochs, digests: store.digests.recent } satisfies StatusFacts,
+      facts: { served: this.#servedEpochs, digests: store.digests.recentDigests } satisfies StatusFacts,
     };
   }
 
@@ -168,11 +168,11 @@ export class Replica implements Node {
     }
   }
 
-  #onPresence(from: NodeId, epoch: number, wanted: boolean): void {
+  #onPresence(from: NodeId, epoch: number, wantsBackup: boolean): void {
     if (!this.#acceptPrimary(from, epoch)) return;
     // A primary that asks for a backup no longer counts this node as one.
-    if (wanted && this.#role === 'backup') this.#role = 'spare';
-    if (wanted) this.#env.send(from, { type: 'willing', epoch });
+    if (wantsBackup && this.#role === 'backup') this.#role = 'spare';
+    if (wantsBackup) this.#env.send(from, { type: 'willing', epoch });
   }
 
   /** Handles a message from the primary of `epoch`. Returns whether this replica accepts that primary. */
@@ -215,13 +215,13 @@ export class Replica implements Node {
   }
 
   #onVerdict(verdict: Verdict): void {
-    const plea = this.#dependencies.arbiterRequest.takeAnsweredCommand(verdict);
-    if (plea === undefined) return;
+    const command = this.#dependencies.arbiterRequest.takeAnsweredCommand(verdict);
+    if (command === undefined) return;
     const { granted, record } = verdict;
-    if (plea.type === 'arm') {
+    if (command.type === 'arm') {
       if (this.#role === 'primary') this.#primary.onFailoverArmed(granted, record);
     } else if (granted) this.#goLive(record.epoch, this.store.epoch > 0 && !this.store.wasPrimary);
-    else if (record.primary === this.#env.id && record.epoch > plea.epoch) {
+    else if (record.primary === this.#env.id && record.epoch > command.epoch) {
       // An earlier request was granted but its reply was lost. No other node has gone live since.
       this.#askToGoLive(record.epoch);
     } else this.#onLostTestAndSet(record.primary, record.epoch);

@@ -24,14 +24,14 @@ const plans: { readonly [bug in Bug]: Omit<FuzzOptions, 'seed' | 'bugs'> } = {
     arbiterSync: 100,
   },
   'arbiter-forgets': { nodes: 3, faultWeights: { partPair: 8, crashArbiter: 6 } },
-  'nondeterminism-not-logged': { mix: { get: 1, draw: 3 } },
-  'replay-out-of-order': { mix: APPEND_WEIGHTS },
-  'state-transfer-loses-tail': { options: { transferChunk: 64 }, mix: APPEND_WEIGHTS },
-  'rearm-too-early': { options: { transferChunk: 64, maxBatch: 1 }, mix: APPEND_WEIGHTS },
+  'nondeterminism-not-logged': { operationWeights: { get: 1, draw: 3 } },
+  'replay-out-of-order': { operationWeights: APPEND_WEIGHTS },
+  'state-transfer-loses-tail': { options: { transferChunk: 64 }, operationWeights: APPEND_WEIGHTS },
+  'rearm-too-early': { options: { transferChunk: 64, maxBatch: 1 }, operationWeights: APPEND_WEIGHTS },
   'old-primary-resumes': { faultWeights: { crashPrimary: 8, isolatePrimary: 6 } },
   'no-dedup-after-failover': {
     options: SHORT_ATTEMPT_TIMEOUT,
-    mix: APPEND_WEIGHTS,
+    operationWeights: APPEND_WEIGHTS,
     faultWeights: { cutClients: 8, crashPrimary: 6 },
   },
 };
@@ -43,10 +43,10 @@ test.each(Object.keys(bugs) as Bug[])('fuzzing finds the seeded bug %s', { timeo
   const found = { byClients: 0, byPromises: 0 };
   const runs = Number(all ?? DEFAULT_RUN_COUNT);
   for (let seed = 0; seed < runs; seed++) {
-    const { broken, violations } = fuzz({ seed: `bug ${seed}`, bugs: [bug], ...plans[bug] });
-    if (broken.length > 0) found.byClients++;
+    const { nonLinearizableKeys, violations } = fuzz({ seed: `bug ${seed}`, bugs: [bug], ...plans[bug] });
+    if (nonLinearizableKeys.length > 0) found.byClients++;
     if (violations.length > 0) found.byPromises++;
-    if (broken.length + violations.length > 0 && all === undefined) return;
+    if (nonLinearizableKeys.length + violations.length > 0 && all === undefined) return;
   }
   if (all !== undefined)
     console.log(`${bug}: in ${runs} runs, by clients ${found.byClients}, by promises ${found.byPromises}`);
@@ -57,8 +57,12 @@ test.each(Object.keys(bugs) as Bug[])(
   'the runs that find the seeded bug %s pass when it is disabled',
   (bug) => {
     for (let seed = 0; seed < 3; seed++) {
-      const { broken, violations, halted } = fuzz({ seed: `bug ${seed}`, ...plans[bug] });
-      expect({ broken, violations, halted }).toEqual({ broken: [], violations: [], halted: [] });
+      const { nonLinearizableKeys, violations, halted } = fuzz({ seed: `bug ${seed}`, ...plans[bug] });
+      expect({ broken: nonLinearizableKeys, violations, halted }).toEqual({
+        broken: [],
+        violations: [],
+        halted: [],
+      });
     }
   },
 );

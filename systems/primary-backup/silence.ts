@@ -14,9 +14,9 @@ export class SilenceDetector {
   #sliceMs = 0;
   #slicesLeft = 0;
 
-  constructor(env: Env, broken: () => void) {
+  constructor(env: Env, onSilence: () => void) {
     this.#env = env;
-    this.#onSilence = broken;
+    this.#onSilence = onSilence;
   }
 
   /** Starts or restarts the detector with a timeout of `timeout` ms. */

@@ -29,9 +29,9 @@ export class StateMachine {
   #fingerprint = new Fingerprint();
   readonly #reachMark: (mark: Mark) => void;
 
-  constructor(maxSessions: number, reached: (mark: Mark) => void) {
+  constructor(maxSessions: number, reachMark: (mark: Mark) => void) {
     this.#sessions = new Sessions(maxSessions);
-    this.#reachMark = reached;
+    this.#reachMark = reachMark;
   }
 
   /** Executes the input at `position` of the log. */

@@ -111,11 +111,11 @@ export class Store {
     });
   }
 
-  /** Records this node as the primary of `epoch`. Calls `then` once the record is durable. */
-  recordAsPrimary(epoch: number, then: () => void): void {
+  /** Records this node as the primary of `epoch`. Calls `callback` once the record is durable. */
+  recordAsPrimary(epoch: number, callback: () => void): void {
     this.#currentEpoch = epoch;
     this.#epochRecord.set({ epoch, led: true });
-    this.#epochRecord.whenSaved(then);
+    this.#epochRecord.whenSaved(callback);
   }
 
   /** Whether a state can be installed now. Only one snapshot is written at a time. */

@@ -31,17 +31,18 @@ export type ArbiterCommand =
 export function tryGrant(
   record: ArbiterRecord,
   from: NodeId,
-  plea: ArbiterCommand,
+  arbiterCommand: ArbiterCommand,
 ): ArbiterRecord | undefined {
-  if (plea.epoch !== record.epoch) return undefined;
-  switch (plea.type) {
+  if (arbiterCommand.epoch !== record.epoch) return undefined;
+  switch (arbiterCommand.type) {
     case 'go-live': {
       const mayGo = record.primary === null || record.primary === from || record.backup === from;
       return mayGo ? { epoch: record.epoch + 1, primary: from, backup: null } : undefined;
     }
     case 'arm': {
-      const mayArm = record.primary === from && (record.backup ?? plea.backup) === plea.backup;
-      return mayArm ? { ...record, backup: plea.backup } : undefined;
+      const mayArm =
+        record.primary === from && (record.backup ?? arbiterCommand.backup) === arbiterCommand.backup;
+      return mayArm ? { ...record, backup: arbiterCommand.backup } : undefined;
     }
   }
 }

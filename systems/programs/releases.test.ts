@@ -7,7 +7,11 @@ import { system as mongodb } from './mongodb/index.ts';
 import { system as rabbitmq } from './rabbitmq/index.ts';
 import { envWithPorts } from './testing/mock.ts';
 
-function nodeOf(system: ProgramSystem, version: string | undefined, given: OptionValues = {}): ProgramNode {
+function nodeOf(
+  system: ProgramSystem,
+  version: string | undefined,
+  givenValues: OptionValues = {},
+): ProgramNode {
   const defaults = Object.entries(system.options).map(([name, option]) => [name, option.default]);
   return {
     id: 'n1',
@@ -17,7 +21,7 @@ function nodeOf(system: ProgramSystem, version: string | undefined, given: Optio
     addressOf: () => '127.0.0.1',
     pathOf: (name) => name,
     data: '/data',
-    options: { ...Object.fromEntries(defaults), ...given },
+    options: { ...Object.fromEntries(defaults), ...givenValues },
     restarted: false,
     version,
   };
@@ -50,12 +54,16 @@ test.each([
   ['4.0.5', { queues: 'mirrored' }, /4\.0\.5 has no mirrored queues/],
   ['4.2.5', { partitions: 'autoheal' }, /^accepted$/],
   ['4.3.0', { partitions: 'autoheal' }, /4\.3\.0 ignores `partitions`/],
-])('RabbitMQ %s accepts %j only if it can apply it', async (version, given, expected) => {
-  const { options } = nodeOf(rabbitmq, undefined, given);
-  const settled = rabbitmq.program.settle!(
-    envWithPorts(1),
-    async (_, { argv }) => (argv.join(' ').includes('rabbit_misc version') ? `"${version}"` : '[rabbit@n1]'),
-    options,
-  );
-  expect(await settled.then(() => 'accepted', String)).toMatch(expected);
-});
+])(
+  'RabbitMQ %s accepts the options %j only if that version can apply them',
+  async (version, givenOptions, expected) => {
+    const { options } = nodeOf(rabbitmq, undefined, givenOptions);
+    const settled = rabbitmq.program.settle!(
+      envWithPorts(1),
+      async (_, { argv }) =>
+        argv.join(' ').includes('rabbit_misc version') ? `"${version}"` : '[rabbit@n1]',
+      options,
+    );
+    expect(await settled.then(() => 'accepted', String)).toMatch(expected);
+  },
+);

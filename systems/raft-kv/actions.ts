@@ -19,15 +19,20 @@ export const actions: { readonly [name: string]: NodeAction } = {
 function membershipAction(isMember: boolean): NodeAction['run'] {
   return (env, node, done) => {
     const deadline = env.now() + TIMEOUT_MS;
-    const ask = (asked: NodeId): void => {
-      env.request(asked, { f: 'members', node, isMember }, REQUEST_TIMEOUT_MS, (answer) => {
+    const ask = (contactedNode: NodeId): void => {
+      env.request(contactedNode, { f: 'members', node, isMember }, REQUEST_TIMEOUT_MS, (answer) => {
         const { ok, refused, why, leader } =
           answer.kind === 'reply' && isObject(answer.body) ? answer.body : {};
         if (ok !== undefined) return done({ answer: isMember ? 'added' : 'removed' });
         if (refused === 'no-change') return done({ idle: String(why) });
         if (refused === 'bad-request') return done({ error: String(why) });
         if (env.now() >= deadline) return done({ idle: 'no leader completed the change in time' });
-        const next = refused === 'later' ? asked : typeof leader === 'string' ? leader : nextNode(env, asked);
+        const next =
+          refused === 'later'
+            ? contactedNode
+            : typeof leader === 'string'
+              ? leader
+              : nextNode(env, contactedNode);
         env.after(RETRY_DELAY_MS, () => ask(next));
       });
     };

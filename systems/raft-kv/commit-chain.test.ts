@@ -11,12 +11,12 @@ function chainOf(upTo: number, change: (index: number) => Entry = entry): Commit
 }
 
 test('equal Raft logs have equal hashes, and one different entry changes all later hashes', () => {
-  const [one, same] = [chainOf(40), chainOf(40)];
-  expect(same.prefixSummaries).toEqual(one.prefixSummaries);
+  const [one, identicalChain] = [chainOf(40), chainOf(40)];
+  expect(identicalChain.prefixSummaries).toEqual(one.prefixSummaries);
   for (const other of [7, 16, 17]) {
-    const otherwise = chainOf(40, (index) => (index === other ? entry(index, 2) : entry(index)));
-    expect(otherwise.hash, `entry ${other}`).not.toBe(one.hash);
-    const differ = otherwise.prefixSummaries.filter(([index, , hash]) =>
+    const divergentChain = chainOf(40, (index) => (index === other ? entry(index, 2) : entry(index)));
+    expect(divergentChain.hash, `entry ${other}`).not.toBe(one.hash);
+    const differ = divergentChain.prefixSummaries.filter(([index, , hash]) =>
       one.prefixSummaries.every((claim) => claim[0] !== index || claim[2] !== hash),
     );
     expect(differ.map(([index]) => index)).toEqual([16, 32, 40].filter((index) => index >= other));
@@ -42,11 +42,11 @@ test("a Raft node's hash chain of committed entries reports its position, a few 
 });
 
 test("continuing the Raft log's hash chain from a snapshot gives the same hashes as the full log", () => {
-  const whole = chainOf(100);
-  const resumed = new CommitChain();
+  const fullChain = chainOf(100);
+  const resumedChain = new CommitChain();
   const half = chainOf(50);
-  resumed.resume({ index: 50, term: 1 }, half.hash);
-  for (let index = 51; index <= 100; index++) resumed.extend(index, entry(index));
-  expect(resumed.hash).toBe(whole.hash);
-  expect(whole.prefixSummaries).toEqual(expect.arrayContaining([...resumed.prefixSummaries]));
+  resumedChain.resume({ index: 50, term: 1 }, half.hash);
+  for (let index = 51; index <= 100; index++) resumedChain.extend(index, entry(index));
+  expect(resumedChain.hash).toBe(fullChain.hash);
+  expect(fullChain.prefixSummaries).toEqual(expect.arrayContaining([...resumedChain.prefixSummaries]));
 });

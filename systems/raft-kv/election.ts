@@ -100,17 +100,18 @@ export class Election {
       member.hardState.whenSaved(() => member.send(from, { type: 'vote', pre: true, term, granted }));
       return;
     }
-    const { term, hardState: hard } = member;
+    const { term, hardState } = member;
     if (ask.term === term && member.role === 'candidate') member.env.reached('two-candidates');
-    const free = hard.vote === null || hard.vote === from || member.bugs.has('two-leaders-one-term');
+    const free =
+      hardState.vote === null || hardState.vote === from || member.bugs.has('two-leaders-one-term');
     const granted = ask.term === term && member.role === 'follower' && free && this.#isCandidateUpToDate(ask);
     if (!granted) {
-      hard.whenSaved(() => member.send(from, { type: 'vote', pre: false, term, granted }));
+      hardState.whenSaved(() => member.send(from, { type: 'vote', pre: false, term, granted }));
       return;
     }
-    hard.set(term, from);
+    hardState.set(term, from);
     this.waitForLeader();
-    hard.whenSaved(() => {
+    hardState.whenSaved(() => {
       if (member.term !== term) return;
       member.env.reached('voted');
       member.send(from, { type: 'vote', pre: false, term, granted });
@@ -153,15 +154,15 @@ export class Election {
   }
 
   #startElection(): void {
-    const { hardState: hard, env } = this.#member;
-    const term = hard.term + 1;
+    const { hardState, env } = this.#member;
+    const term = hardState.term + 1;
     this.waitForLeader();
-    hard.set(term, env.id);
+    hardState.set(term, env.id);
     this.#campaign = 'real';
     this.#votes.clear();
     env.log('starting an election', { term });
-    hard.whenSaved(() => {
-      if (this.#campaign === 'real' && hard.term === term) this.#requestVotes('real', term);
+    hardState.whenSaved(() => {
+      if (this.#campaign === 'real' && hardState.term === term) this.#requestVotes('real', term);
     });
   }
 

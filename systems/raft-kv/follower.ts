@@ -28,19 +28,20 @@ export class Follower {
     this.#enterTerm(append.term);
     this.#round = Math.max(this.#round, append.round);
     // Entries up to the start of the log are committed, so they match the leader's.
-    const known = Math.max(0, Math.min(log.start.index - append.prevIndex, append.entries.length));
-    const prevIndex = append.prevIndex + known;
+    const compactedCount = Math.max(0, Math.min(log.start.index - append.prevIndex, append.entries.length));
+    const prevIndex = append.prevIndex + compactedCount;
     const covered = prevIndex < log.start.index;
-    const agrees = covered || (known > 0 ? log.start.term : append.prevTerm) === log.termAt(prevIndex);
+    const agrees =
+      covered || (compactedCount > 0 ? log.start.term : append.prevTerm) === log.termAt(prevIndex);
     const { bugs } = this.#member;
     // The seeded bug skips the consistency check for entries that it wrongly kept. Otherwise the next append would
     // reveal the conflict.
-    const kept = bugs.has('keep-conflicting-suffix') && prevIndex <= this.#verifiedIndex;
-    if (!agrees && !kept && !bugs.has('no-prev-check')) {
+    const keepsSuffix = bugs.has('keep-conflicting-suffix') && prevIndex <= this.#verifiedIndex;
+    if (!agrees && !keepsSuffix && !bugs.has('no-prev-check')) {
       this.#refuse(leader, append.prevIndex);
       return;
     }
-    const entries = known > 0 ? append.entries.slice(known) : append.entries;
+    const entries = compactedCount > 0 ? append.entries.slice(compactedCount) : append.entries;
     if (!covered && !this.#mergeEntries(prevIndex, append.prevTerm, entries)) return;
     this.#verifiedIndex = Math.max(this.#verifiedIndex, prevIndex + entries.length);
     this.#member.commitTo(Math.min(append.commit, this.#verifiedIndex));
@@ -93,11 +94,16 @@ export class Follower {
     // Seeded bug: imitates a log stored by index, in which an unwritten index reads as a no-op.
     while (bugs.has('no-prev-check') && log.lastIndex < prevIndex)
       this.#member.write(log.lastIndex + 1, [[prevTerm, null]]);
-    let held = 0;
-    while (held < entries.length && log.termAt(prevIndex + 1 + held) === entries[held]![0]) held++;
-    if (bugs.has('keep-conflicting-suffix')) held = Math.max(held, log.lastIndex - prevIndex);
-    if (held >= entries.length) return true;
-    const from = prevIndex + 1 + held;
+    let matchingLength = 0;
+    while (
+      matchingLength < entries.length &&
+      log.termAt(prevIndex + 1 + matchingLength) === entries[matchingLength]![0]
+    )
+      matchingLength++;
+    if (bugs.has('keep-conflicting-suffix'))
+      matchingLength = Math.max(matchingLength, log.lastIndex - prevIndex);
+    if (matchingLength >= entries.length) return true;
+    const from = prevIndex + 1 + matchingLength;
     if (from <= log.lastIndex) {
       // A seeded bug can cause a conflict with a committed entry. The node then continues, like an implementation
       // without this check, so that the clients observe the failure.
@@ -110,7 +116,7 @@ export class Follower {
       env.log('conflicting suffix deleted', { from, to: log.lastIndex, commit });
       env.reached('truncated-suffix');
     }
-    this.#member.write(from, held > 0 ? entries.slice(held) : entries);
+    this.#member.write(from, matchingLength > 0 ? entries.slice(matchingLength) : entries);
     return true;
   }
 

@@ -19,13 +19,13 @@ test(
       const result = fuzz({ seed: `raft ${seed}` });
       expectNoProblem(seed, result);
       for (const mark of Object.keys(result.marks)) reached.add(mark);
-      operations += result.completed;
+      operations += result.completedCount;
     }
     if (seeds.length < 100) return;
     // Check that the runs were meaningful: operations succeeded, and every mark was reached.
     expect(operations / seeds.length).toBeGreaterThan(50);
-    const without = Object.keys(marks).filter((mark) => !LEASE_MARKS.includes(mark));
-    expect([...reached].sort()).toEqual(without.sort());
+    const nonLeaseMarks = Object.keys(marks).filter((mark) => !LEASE_MARKS.includes(mark));
+    expect([...reached].sort()).toEqual(nonLeaseMarks.sort());
   },
 );
 
@@ -56,7 +56,7 @@ function fuzzWithLeases(
     clockError,
     options: { leaseReads: true, clockBound, electionTimeout: 150, attemptTimeout: 60 },
     maxFaultIntervalMs: 600,
-    mix: { get: 6, put: 2 },
+    operationWeights: { get: 6, put: 2 },
     faultWeights,
   });
 }
@@ -82,9 +82,9 @@ test('lease reads can be stale when clock drift exceeds the bound', { tags: ['dr
   // The violation needs an isolated leader that still trusts its lease after the others have elected a new leader.
   const troubles = { ...NO_FAULTS, isolateLeader: 6, heal: 5 };
   const off = { clockBound: 0, clockError: 200, faultWeights: troubles };
-  expect(tries.some((seed) => fuzzWithLeases(seed, off).broken.length > 0)).toBe(true);
+  expect(tries.some((seed) => fuzzWithLeases(seed, off).nonLinearizableKeys.length > 0)).toBe(true);
 });
 
-test('the same seed gives the same run', () => {
+test('fuzzing Raft twice with the same seed gives the same run', () => {
   expect(fuzz({ seed: 'again' }).log).toEqual(fuzz({ seed: 'again' }).log);
 });

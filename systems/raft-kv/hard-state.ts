@@ -11,41 +11,41 @@ type TermAndVote = { readonly term: number; readonly vote: NodeId | null };
 export class HardState {
   readonly #isPersistent: boolean;
   readonly #durableValue: DurableValue<TermAndVote>;
-  #current: TermAndVote = { term: 0, vote: null };
+  #termAndVote: TermAndVote = { term: 0, vote: null };
 
   constructor(disk: Disk, persistent: boolean) {
-    this.#durableValue = new DurableValue<TermAndVote>(disk, 'vote', isTermAndVote, this.#current);
+    this.#durableValue = new DurableValue<TermAndVote>(disk, 'vote', isTermAndVote, this.#termAndVote);
     this.#isPersistent = persistent;
   }
 
   get term(): number {
-    return this.#current.term;
+    return this.#termAndVote.term;
   }
 
   get vote(): NodeId | null {
-    return this.#current.vote;
+    return this.#termAndVote.vote;
   }
 
   /** Loads term and vote from disk. `lastLogTerm` is a lower bound for the term. Throws `CorruptFile`. */
   recover(lastLogTerm: number): void {
-    this.#current = { term: lastLogTerm, vote: null };
+    this.#termAndVote = { term: lastLogTerm, vote: null };
     if (!this.#isPersistent || !this.#durableValue.recover()) return;
-    if (this.#durableValue.value.term >= lastLogTerm) this.#current = this.#durableValue.value;
+    if (this.#durableValue.value.term >= lastLogTerm) this.#termAndVote = this.#durableValue.value;
   }
 
   set(term: number, vote: NodeId | null): void {
     if (term === this.term && vote === this.vote) return;
-    this.#current = { term, vote };
-    if (this.#isPersistent) this.#durableValue.set(this.#current);
+    this.#termAndVote = { term, vote };
+    if (this.#isPersistent) this.#durableValue.set(this.#termAndVote);
   }
 
   get isSaved(): boolean {
     return this.#durableValue.isSaved;
   }
 
-  /** Calls `then` once all changes so far are durable: immediately, or from a later call to `onDiskCompletion`. */
-  whenSaved(then: () => void): void {
-    this.#durableValue.whenSaved(then);
+  /** Calls `callback` once all changes so far are durable: immediately, or from a later call to `onDiskCompletion`. */
+  whenSaved(callback: () => void): void {
+    this.#durableValue.whenSaved(callback);
   }
 
   /** Handles a disk completion. Returns whether the token belongs to this file. */

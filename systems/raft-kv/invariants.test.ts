@@ -15,8 +15,8 @@ function sample([node, facts]: StatusSample, index: number): NodeSample {
 /** Returns the names of the invariants that each sample violates. */
 function violatedInvariants(looks: readonly StatusSample[]): string[][] {
   const all = invariants.map((make) => make());
-  return looks.map((look, index) =>
-    all.flatMap((invariant) => (invariant.observe(sample(look, index)) ? [invariant.name] : [])),
+  return looks.map((status, index) =>
+    all.flatMap((invariant) => (invariant.observe(sample(status, index)) ? [invariant.name] : [])),
   );
 }
 

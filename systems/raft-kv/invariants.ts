@@ -74,11 +74,15 @@ class CommittedEntriesSurvive implements Invariant {
       const [index, term, hash] = claim;
       const first = this.#committedPrefixes.earlierReport(index, node, claim);
       if (first === undefined || (first.value[1] === term && first.value[2] === hash)) continue;
-      const what =
+      const description =
         first.value[1] === term
           ? `${describeConflictingNodes(first.node, node)} have committed different entries up to ${index}`
           : `${first.node} has committed an entry of term ${first.value[1]} at ${index}, and ${node === first.node ? 'later' : node} one of term ${term}`;
-      return { what, nodes: nodesOf(first.node, node), evidence: { index, claims: [first.value, claim] } };
+      return {
+        what: description,
+        nodes: nodesOf(first.node, node),
+        evidence: { index, claims: [first.value, claim] },
+      };
     }
     return undefined;
   }

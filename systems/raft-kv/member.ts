@@ -78,7 +78,7 @@ export class Member<M extends Machine = Machine> {
    */
   get mayLead(): boolean {
     const { membership, env } = this;
-    return membership.has(env.id) || membership.at(this.#commitIndex).includes(env.id);
+    return membership.includes(env.id) || membership.at(this.#commitIndex).includes(env.id);
   }
 
   get term(): number {

@@ -35,12 +35,12 @@ export class Membership {
 
   /** The members in the latest configuration, committed or not. */
   get members(): readonly NodeId[] {
-    return this.#latest.members;
+    return this.#latestConfiguration.members;
   }
 
   /** Log index of the latest configuration. */
   get lastChangeIndex(): number {
-    return this.#latest.index;
+    return this.#latestConfiguration.index;
   }
 
   /** Minimum number of members: the initial cluster size. */
@@ -53,7 +53,7 @@ export class Membership {
     return this.isFixed ? nodes.size : this.members.filter((member) => nodes.has(member)).length;
   }
 
-  has(node: NodeId): boolean {
+  includes(node: NodeId): boolean {
     return this.isFixed || this.members.includes(node);
   }
 
@@ -79,7 +79,7 @@ export class Membership {
     this.#configurations = [{ index, members }, ...later];
   }
 
-  get #latest(): Configuration {
+  get #latestConfiguration(): Configuration {
     return this.#configurations[this.#configurations.length - 1]!;
   }
 }

@@ -72,7 +72,7 @@ const malformedMessages = fc.oneof(
   ) as unknown as fc.Arbitrary<Json>,
 );
 
-test('no node throws, whatever message it receives', () => {
+test('a Raft node does not throw, whatever message it receives', () => {
   fc.assert(
     fc.property(fc.array(malformedMessages, { maxLength: 30 }), (messages) => {
       const cluster = clusterOf(3);
@@ -108,7 +108,7 @@ test.each<[string, Json]>([
   expect(requestFromLeader(clusterOf(1), body)).toMatchObject({ refused: 'bad-request' });
 });
 
-test('a malformed message is logged and ignored', () => {
+test('a Raft node logs and ignores a malformed message', () => {
   const lines: string[] = [];
   const cluster = clusterOf(3, {}, lines);
   cluster.getNode('n1').runOnNode((node) => node.onMessage('n2', { type: 'append', term: 99 }));
@@ -147,8 +147,8 @@ test('the leader keeps at most maxInFlight appends pending for a partitioned fol
   const leader = leaderOf(cluster);
   const slow = cluster.nodes.find((id) => id !== leader)!;
   const sent = { entries: 0 };
-  cluster.onArriving = ({ link, inFlightMessage: parcel }) => {
-    const text = JSON.stringify(parcel.message.json);
+  cluster.onArriving = ({ link, inFlightMessage }) => {
+    const text = JSON.stringify(inFlightMessage.message.json);
     if (link.from === leader && link.to === slow && !text.includes('"entries":[]')) sent.entries++;
   };
   cluster.network.cut([{ from: leader, to: slow }], 'discard');
@@ -171,7 +171,7 @@ test('the leader batches fifty concurrent requests into two syncs', () => {
   expect({ answered, syncs: disk.counters.syncs - before }).toEqual({ answered: 50, syncs: 2 });
 });
 
-test('a node halts if its disk fails', () => {
+test('a Raft node halts if its disk fails', () => {
   const cluster = clusterOf(3);
   const leader = leaderOf(cluster);
   cluster.getNode(leader).disk.setFault = { kind: 'fail' };

@@ -39,10 +39,10 @@ export abstract class RaftNode<M extends Machine = Machine> implements Node {
   /** The most recent terms in which this node was leader, since it started. */
   readonly #termsLed: number[] = [];
 
-  constructor(env: MarkingEnv, settings: Settings, bugs: Bugs, replicated: ReplicatedService<M>) {
+  constructor(env: MarkingEnv, settings: Settings, bugs: Bugs, replicatedService: ReplicatedService<M>) {
     this.env = env;
-    this.#entries = replicated.entries;
-    this.member = new Member(env, settings, bugs, replicated, (index, outcome) =>
+    this.#entries = replicatedService.entries;
+    this.member = new Member(env, settings, bugs, replicatedService, (index, outcome) =>
       this.proposals.onApplied(index, outcome),
     );
     this.#election = new Election(this.member, { onWon: () => this.#becomeLeader() });
@@ -65,8 +65,13 @@ export abstract class RaftNode<M extends Machine = Machine> implements Node {
       this.env.halt(error.message);
       return;
     }
-    const { term, appliedIndex: applied, log } = this.member;
-    this.env.log('started', { term, applied, logStart: log.start.index, logEnd: log.lastIndex });
+    const { term, appliedIndex, log } = this.member;
+    this.env.log('started', {
+      term,
+      applied: appliedIndex,
+      logStart: log.start.index,
+      logEnd: log.lastIndex,
+    });
     this.#election.start();
   }
 
@@ -105,16 +110,16 @@ export abstract class RaftNode<M extends Machine = Machine> implements Node {
   /** Adds or removes a server. Called only on the leader. A `later` refusal can be retried. */
   protected changeMember({ node, isMember }: MemberChange, answer: (response: Json) => void): void {
     const { membership, bugs, commit, log, term } = this.member;
-    const { members, minMembers: least } = membership;
-    const refuse = (why: string, refused = 'no-change'): void => answer({ refused, why });
+    const { members, minMembers } = membership;
+    const refuse = (reason: string, refused = 'no-change'): void => answer({ refused, why: reason });
     if (membership.isFixed)
       return refuse('members are fixed; the option `members` lets them change', 'bad-request');
     if (node !== this.env.id && !this.env.peers.includes(node))
       return refuse(`there is no ${node}`, 'bad-request');
     if (members.includes(node) === isMember)
       return refuse(`${node} is ${isMember ? 'a' : 'no'} member already`);
-    if (!isMember && members.length <= least)
-      return refuse(`the cluster cannot have fewer than ${least} members`);
+    if (!isMember && members.length <= minMembers)
+      return refuse(`the cluster cannot have fewer than ${minMembers} members`);
     // Two concurrent changes could have disjoint majorities. The same applies to a change in this term and one from an
     // earlier leader, until an entry of this term is committed.
     const isSettled =
@@ -145,8 +150,16 @@ export abstract class RaftNode<M extends Machine = Machine> implements Node {
   }
 
   status(): NodeStatus {
-    const { role, term, leader, log, commit, appliedIndex: applied } = this.member;
-    return { role, term, leader, logEnd: log.lastIndex, commit, applied, facts: this.#statusFacts() };
+    const { role, term, leader, log, commit, appliedIndex } = this.member;
+    return {
+      role,
+      term,
+      leader,
+      logEnd: log.lastIndex,
+      commit,
+      applied: appliedIndex,
+      facts: this.#statusFacts(),
+    };
   }
 
   #statusFacts(): StatusFacts {

@@ -16,7 +16,7 @@ export class Proposals {
   /** Queued commands that are not in the log yet. */
   #queuedCommands: { readonly command: Command; readonly answer: ResultCallback }[] = [];
   /** Callbacks of this term's uncommitted entries, by log index. */
-  readonly #pending = new Map<number, ResultCallback>();
+  readonly #callbacksByIndex = new Map<number, ResultCallback>();
 
   constructor(member: Member, replication: Replication) {
     this.#member = member;
@@ -25,7 +25,7 @@ export class Proposals {
 
   add(command: Command, answer: ResultCallback): void {
     const { env, settings, log } = this.#member;
-    if (this.#pending.size + this.#queuedCommands.length >= settings.maxPending) {
+    if (this.#callbacksByIndex.size + this.#queuedCommands.length >= settings.maxPending) {
       env.reached('overloaded');
       answer({ refused: 'overloaded' });
       return;
@@ -43,7 +43,7 @@ export class Proposals {
     this.#queuedCommands.forEach(({ command, answer }, at) => {
       if (bugs.has('ack-before-commit') && command[0] !== 'register' && command[0] !== 'cas') {
         answer({ ok: null });
-      } else this.#pending.set(from + at, answer);
+      } else this.#callbacksByIndex.set(from + at, answer);
     });
     const entries = this.#queuedCommands.map(({ command }): Entry => [term, command]);
     this.#queuedCommands = [];
@@ -53,10 +53,10 @@ export class Proposals {
   }
 
   onApplied(index: number, outcome: Outcome): void {
-    if (this.#pending.size === 0) return; // a follower never has pending proposals
-    const answer = this.#pending.get(index);
+    if (this.#callbacksByIndex.size === 0) return; // a follower never has pending proposals
+    const answer = this.#callbacksByIndex.get(index);
     if (answer === undefined) return;
-    this.#pending.delete(index);
+    this.#callbacksByIndex.delete(index);
     answer(outcome);
   }
 
@@ -65,9 +65,9 @@ export class Proposals {
    * still commit it.
    */
   abandon(): void {
-    const [pending, gathered] = [[...this.#pending.values()], this.#queuedCommands];
+    const [pending, gathered] = [[...this.#callbacksByIndex.values()], this.#queuedCommands];
     if (pending.length > 0) this.#member.env.reached('fate-unknown');
-    this.#pending.clear();
+    this.#callbacksByIndex.clear();
     this.#queuedCommands = [];
     for (const answer of pending) answer({ unknown: 'lost-leadership' });
     for (const { answer } of gathered) answer({ refused: 'not-leader', leader: null });

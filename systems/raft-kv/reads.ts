@@ -20,7 +20,7 @@ type Read = (refusal?: Response) => void;
 export class Reads {
   readonly #member: Member;
   readonly #replication: Replication;
-  #waiting: Read[] = [];
+  #waitingReads: Read[] = [];
   #roundInProgress: { readonly round: number; readonly reads: readonly Read[] } | undefined;
 
   constructor(member: Member, replication: Replication) {
@@ -35,12 +35,12 @@ export class Reads {
       read();
       return;
     }
-    if (this.#waiting.length + (this.#roundInProgress?.reads.length ?? 0) >= settings.maxPending) {
+    if (this.#waitingReads.length + (this.#roundInProgress?.reads.length ?? 0) >= settings.maxPending) {
       env.reached('overloaded');
       read({ refused: 'overloaded' });
       return;
     }
-    this.#waiting.push(read);
+    this.#waitingReads.push(read);
     this.advance();
   }
 
@@ -53,9 +53,9 @@ export class Reads {
         this.#roundInProgress = undefined;
         for (const read of reads) read();
       }
-      if (this.#waiting.length === 0 || !this.#hasCommittedInTerm) return;
-      this.#roundInProgress = { round: this.#replication.startRound(), reads: this.#waiting };
-      this.#waiting = [];
+      if (this.#waitingReads.length === 0 || !this.#hasCommittedInTerm) return;
+      this.#roundInProgress = { round: this.#replication.startRound(), reads: this.#waitingReads };
+      this.#waitingReads = [];
       this.#member.env.reached('read-index');
     }
   }
@@ -68,8 +68,8 @@ export class Reads {
 
   /** Refuses all reads after losing leadership. Reads have no effect, so the failure is definite. */
   abandon(): void {
-    const reads = [...(this.#roundInProgress?.reads ?? []), ...this.#waiting];
-    this.#waiting = [];
+    const reads = [...(this.#roundInProgress?.reads ?? []), ...this.#waitingReads];
+    this.#waitingReads = [];
     this.#roundInProgress = undefined;
     for (const read of reads) read({ refused: 'not-leader', leader: null });
   }

@@ -25,10 +25,10 @@ interface Progress {
   readonly peer: NodeId;
   mode: 'probe' | 'replicate' | 'snapshot';
   /** The next index to send, and the last index known to be durable on the follower. */
-  next: number;
+  nextIndex: number;
   match: number;
   /** In `probe` mode: an append is in flight. In `snapshot` mode: progress was made since the last heartbeat. */
-  busy: boolean;
+  isBusy: boolean;
   /** Last index of each unacknowledged append, in `replicate` mode. */
   readonly inFlight: number[];
   /** The snapshot being sent and the number of characters received, in `snapshot` mode. */
@@ -36,7 +36,7 @@ interface Progress {
   /** The newest leadership confirmation round that the follower acknowledged. */
   round: number;
   /** Whether the follower has replied since the last quorum check. */
-  active: boolean;
+  hasRepliedRecently: boolean;
   /** Whether the follower counts towards a majority (is a member). */
   isVoter: boolean;
 }
@@ -66,13 +66,13 @@ export class Replication {
       this.#progress.set(peer, {
         peer,
         mode: 'probe',
-        next: this.#member.log.lastIndex + 1,
+        nextIndex: this.#member.log.lastIndex + 1,
         match: 0,
-        busy: false,
+        isBusy: false,
         inFlight: [],
         snapshotTransfer: undefined,
         round: 0,
-        active: true,
+        hasRepliedRecently: true,
         isVoter: true,
       });
     }
@@ -83,9 +83,9 @@ export class Replication {
   /** Recomputes which nodes count towards a majority. */
   membersChanged(): void {
     const { membership, bugs, env } = this.#member;
-    this.#ownQuorumWeight = membership.has(env.id) ? 1 : 0;
+    this.#ownQuorumWeight = membership.includes(env.id) ? 1 : 0;
     for (const progress of this.#allProgress)
-      progress.isVoter = membership.has(progress.peer) || bugs.has('outsiders-count');
+      progress.isVoter = membership.includes(progress.peer) || bugs.has('outsiders-count');
   }
 
   /** Sends each follower its missing entries, as far as flow control allows. */
@@ -97,9 +97,9 @@ export class Replication {
   heartbeat(): void {
     if (this.#member.settings.leaseReads) this.#beginRound();
     for (const progress of this.#allProgress) {
-      const stalled = progress.mode === 'snapshot' && !progress.busy;
+      const stalled = progress.mode === 'snapshot' && !progress.isBusy;
       this.#sendHeartbeat(progress, stalled ? this.#member.settings.snapshotChunk : 0);
-      if (progress.mode === 'snapshot') progress.busy = false;
+      if (progress.mode === 'snapshot') progress.isBusy = false;
     }
   }
 
@@ -128,8 +128,8 @@ export class Replication {
   quorumActive(): boolean {
     let count = this.#ownQuorumWeight;
     for (const progress of this.#allProgress) {
-      if (progress.isVoter && progress.active) count++;
-      progress.active = false;
+      if (progress.isVoter && progress.hasRepliedRecently) count++;
+      progress.hasRepliedRecently = false;
     }
     return count >= this.#member.quorum;
   }
@@ -143,10 +143,10 @@ export class Replication {
     if (progress.mode === 'replicate') {
       while (progress.inFlight.length > 0 && progress.inFlight[0]! <= progress.match)
         progress.inFlight.shift();
-      progress.next = Math.max(progress.next, progress.match + 1);
+      progress.nextIndex = Math.max(progress.nextIndex, progress.match + 1);
     } else if (progress.mode === 'probe' || ack.match >= progress.snapshotTransfer!.snapshot.position.index) {
       progress.mode = 'replicate';
-      progress.next = Math.max(progress.next, progress.match + 1);
+      progress.nextIndex = Math.max(progress.nextIndex, progress.match + 1);
       progress.snapshotTransfer = undefined;
     }
     if (advanced) this.advanceCommit();
@@ -157,13 +157,17 @@ export class Replication {
     const progress = this.#recordResponse(from, nack.round);
     if (progress === undefined || progress.mode === 'snapshot') return;
     // If several appends are in flight, only the first rejection carries new information.
-    if (progress.mode === 'probe' ? nack.prevIndex !== progress.next - 1 : nack.prevIndex >= progress.next)
+    if (
+      progress.mode === 'probe'
+        ? nack.prevIndex !== progress.nextIndex - 1
+        : nack.prevIndex >= progress.nextIndex
+    )
       return;
     progress.mode = 'probe';
     progress.inFlight.length = 0;
-    progress.next = Math.max(1, Math.min(nack.prevIndex, this.#nextProbeIndex(nack)));
-    if (progress.next < nack.prevIndex) this.#member.env.reached('fast-backup');
-    progress.busy = false;
+    progress.nextIndex = Math.max(1, Math.min(nack.prevIndex, this.#nextProbeIndex(nack)));
+    if (progress.nextIndex < nack.prevIndex) this.#member.env.reached('fast-backup');
+    progress.isBusy = false;
     this.#pushTo(progress);
   }
 
@@ -176,7 +180,7 @@ export class Replication {
     if (ack.received > sending.snapshot.text.length || ack.received === sending.offset) return;
     sending.offset = ack.received;
     // A lower offset means that the follower lost data. The next heartbeat resends from that offset.
-    progress.busy = advanced;
+    progress.isBusy = advanced;
     if (advanced && sending.offset < sending.snapshot.text.length) {
       this.#sendChunk(progress, this.#member.settings.snapshotChunk);
     }
@@ -205,8 +209,10 @@ export class Replication {
     let greatest = 0;
     for (const { match } of this.#allProgress)
       if (match > greatest && this.#replicaCountAt(match) >= this.#member.quorum) greatest = match;
-    const own = this.#member.log.durableIndex;
-    return own > greatest && this.#replicaCountAt(own) >= this.#member.quorum ? own : greatest;
+    const ownDurableIndex = this.#member.log.durableIndex;
+    return ownDurableIndex > greatest && this.#replicaCountAt(ownDurableIndex) >= this.#member.quorum
+      ? ownDurableIndex
+      : greatest;
   }
 
   #replicaCountAt(index: number): number {
@@ -223,7 +229,7 @@ export class Replication {
   #recordResponse(from: NodeId, round: number): Progress | undefined {
     const progress = this.#progress.get(from);
     if (progress === undefined) return undefined;
-    progress.active = true;
+    progress.hasRepliedRecently = true;
     // Ignore rounds that have not started: a correct follower cannot have seen them.
     if (round > progress.round && round <= this.#round) {
       progress.round = round;
@@ -237,13 +243,13 @@ export class Replication {
     if (this.#needsSnapshot(progress)) this.#startSnapshot(progress);
     switch (progress.mode) {
       case 'probe':
-        if (!progress.busy) this.#sendAppend(progress.peer, progress.next, settings.maxBatch);
-        progress.busy = true;
+        if (!progress.isBusy) this.#sendAppend(progress.peer, progress.nextIndex, settings.maxBatch);
+        progress.isBusy = true;
         return;
       case 'replicate':
-        while (progress.next <= log.lastIndex && progress.inFlight.length < settings.maxInFlight) {
-          progress.next += this.#sendAppend(progress.peer, progress.next, settings.maxBatch);
-          progress.inFlight.push(progress.next - 1);
+        while (progress.nextIndex <= log.lastIndex && progress.inFlight.length < settings.maxInFlight) {
+          progress.nextIndex += this.#sendAppend(progress.peer, progress.nextIndex, settings.maxBatch);
+          progress.inFlight.push(progress.nextIndex - 1);
           if (progress.inFlight.length === settings.maxInFlight) env.reached('window-full');
         }
         return;
@@ -255,12 +261,12 @@ export class Replication {
   #sendHeartbeat(progress: Progress, characters: number): void {
     if (this.#needsSnapshot(progress)) this.#startSnapshot(progress);
     else if (progress.mode === 'snapshot') this.#sendChunk(progress, characters);
-    else this.#sendAppend(progress.peer, progress.next, 0);
+    else this.#sendAppend(progress.peer, progress.nextIndex, 0);
   }
 
   /** Whether the entries that this follower needs next have been compacted. */
-  #needsSnapshot({ mode, next }: Progress): boolean {
-    return mode !== 'snapshot' && this.#member.log.termAt(next - 1) === undefined;
+  #needsSnapshot({ mode, nextIndex }: Progress): boolean {
+    return mode !== 'snapshot' && this.#member.log.termAt(nextIndex - 1) === undefined;
   }
 
   /** Sends one append and returns the number of entries in it. */
@@ -281,7 +287,7 @@ export class Replication {
     progress.mode = 'snapshot';
     progress.inFlight.length = 0;
     progress.snapshotTransfer = { snapshot, offset: 0 };
-    progress.busy = true;
+    progress.isBusy = true;
     this.#member.env.reached('snapshot-sent');
     this.#member.env.log('sending a snapshot', { to: progress.peer, index: snapshot.position.index });
     this.#sendChunk(progress, this.#member.settings.snapshotChunk);

@@ -17,7 +17,7 @@ const FREQUENT_ELECTIONS = { electionTimeout: 40, heartbeat: 10, preVote: false,
 const plans: { readonly [bug in Bug]: Omit<FuzzOptions, 'seed' | 'bugs'> } = {
   'stale-read': {
     options: { checkQuorum: false },
-    mix: { get: 6, put: 4 },
+    operationWeights: { get: 6, put: 4 },
     faultWeights: { isolateLeader: 8 },
   },
   'lease-without-clock-bound': {
@@ -26,7 +26,7 @@ const plans: { readonly [bug in Bug]: Omit<FuzzOptions, 'seed' | 'bugs'> } = {
     clients: 12,
     maxFaultIntervalMs: 600,
     faultWeights: { ...NO_FAULTS, isolateLeader: 6, heal: 5 },
-    mix: { get: 6, put: 2 },
+    operationWeights: { get: 6, put: 2 },
   },
   'follower-read': {},
   'ack-before-commit': {},
@@ -42,14 +42,14 @@ const plans: { readonly [bug in Bug]: Omit<FuzzOptions, 'seed' | 'bugs'> } = {
     isolateLeaderWithinMs: 30,
     clients: 6,
     faultWeights: { ...NO_FAULTS, pause: 1 },
-    mix: APPEND_WEIGHTS,
+    operationWeights: APPEND_WEIGHTS,
   },
   'vote-not-persisted': {
     nodes: 3,
     options: FREQUENT_ELECTIONS,
     maxFaultIntervalMs: 80,
     faultWeights: { ...NO_FAULTS, crashVoter: 12, isolateLeader: 6, cutLinks: 8, heal: 5 },
-    mix: APPEND_WEIGHTS,
+    operationWeights: APPEND_WEIGHTS,
   },
   'log-not-fsynced': { faultWeights: { crashAll: 4 } },
   'vote-ignores-log': {},
@@ -61,30 +61,30 @@ const plans: { readonly [bug in Bug]: Omit<FuzzOptions, 'seed' | 'bugs'> } = {
     isolateLeaderWithinMs: 300,
     faultWeights: { ...NO_FAULTS, heal: 1 },
     clients: 6,
-    mix: APPEND_WEIGHTS,
+    operationWeights: APPEND_WEIGHTS,
   },
-  'no-dedup': { mix: APPEND_WEIGHTS },
+  'no-dedup': { operationWeights: APPEND_WEIGHTS },
   'snapshot-loses-dedup': {
     options: { snapshotEvery: 10, attemptTimeout: 60, maxSessions: 10_000 },
     faultWeights: { cutClients: 8, crashAll: 4, crashLeader: 6 },
-    mix: APPEND_WEIGHTS,
+    operationWeights: APPEND_WEIGHTS,
   },
   'snapshot-loses-tail': {
     options: { snapshotEvery: 10, maxPending: 10_000, maxBatch: 1024, maxInFlight: 32 },
     clients: 10,
     faultWeights: { crashAll: 4, crashLeader: 6 },
-    mix: APPEND_WEIGHTS,
+    operationWeights: APPEND_WEIGHTS,
   },
   'apply-twice-on-restart': {
     options: { snapshotEvery: 10 },
     faultWeights: { crashAll: 3, crashLeader: 6 },
-    mix: APPEND_WEIGHTS,
+    operationWeights: APPEND_WEIGHTS,
   },
   'two-leaders-one-term': {
     options: FREQUENT_ELECTIONS,
     maxFaultIntervalMs: 100,
     faultWeights: { crashLeader: 6, cutLinks: 6 },
-    mix: APPEND_WEIGHTS,
+    operationWeights: APPEND_WEIGHTS,
   },
   'outsiders-count': { nodes: 5, options: { members: 3 }, faultWeights: { split: 8 } },
   'changes-overlap': {
@@ -112,10 +112,10 @@ test.each(Object.keys(bugs) as Bug[])('fuzzing finds the seeded bug %s', { timeo
   const found = { byClients: 0, byInvariants: 0 };
   const runs = Number(all ?? DEFAULT_RUN_COUNT);
   for (let seed = 0; seed < runs; seed++) {
-    const { broken, violations } = fuzz({ seed: `bug ${seed}`, bugs: [bug], ...plans[bug] });
-    if (broken.length > 0) found.byClients++;
+    const { nonLinearizableKeys, violations } = fuzz({ seed: `bug ${seed}`, bugs: [bug], ...plans[bug] });
+    if (nonLinearizableKeys.length > 0) found.byClients++;
     if (violations.length > 0) found.byInvariants++;
-    if (broken.length > 0 && all === undefined) return;
+    if (nonLinearizableKeys.length > 0 && all === undefined) return;
   }
   if (all !== undefined)
     console.log(
@@ -128,8 +128,12 @@ test.each(Object.keys(bugs) as Bug[])(
   'the runs that find the seeded bug %s pass when it is disabled',
   (bug) => {
     for (let seed = 0; seed < 5; seed++) {
-      const { broken, violations, halted } = fuzz({ seed: `bug ${seed}`, ...plans[bug] });
-      expect({ broken, violations, halted }).toEqual({ broken: [], violations: [], halted: [] });
+      const { nonLinearizableKeys, violations, halted } = fuzz({ seed: `bug ${seed}`, ...plans[bug] });
+      expect({ broken: nonLinearizableKeys, violations, halted }).toEqual({
+        broken: [],
+        violations: [],
+        halted: [],
+      });
     }
   },
 );

@@ -26,10 +26,10 @@ export class StateMachine {
   readonly #bugs: Bugs;
   readonly #reachMark: (mark: Mark) => void;
 
-  constructor(maxSessions: number, bugs: Bugs, reached: (mark: Mark) => void) {
+  constructor(maxSessions: number, bugs: Bugs, reachMark: (mark: Mark) => void) {
     this.#sessions = new Sessions(maxSessions);
     this.#bugs = bugs;
-    this.#reachMark = reached;
+    this.#reachMark = reachMark;
   }
 
   get(key: string): string | null {

@@ -34,7 +34,7 @@ test('stepping a three-node cluster elects a leader and stores a write on every 
   }
 });
 
-test('the same seed gives the same run', () => {
+test('a test cluster repeats the same run for the same seed', () => {
   const run = (): string[] => {
     const lines: string[] = [];
     const cluster = new Cluster({
@@ -58,7 +58,7 @@ test('a crash loses unsynced data and keeps synced data', () => {
   const disk = cluster.getNode('n1').disk;
   const before = disk.read('log')!.length;
   disk.append('log', new Uint8Array(10));
-  cluster.crashNow('n1', () => ({ operations: 0, torn: 3 }));
+  cluster.crashNow('n1', () => ({ operations: 0, tornBytes: 3 }));
   expect(disk.read('log')).toHaveLength(before + 3);
   cluster.getNode('n1').start();
   cluster.queue.run(10);

@@ -30,7 +30,7 @@ export class Cluster extends SimHost {
   isHoldingMessages = false;
   readonly heldMessages: ArrivingMessage[] = [];
   /** Called for each message between nodes when the message arrives or a cut link drops it. */
-  onArriving: ((arriving: ArrivingMessage) => void) | undefined;
+  onArriving: ((arrivingMessage: ArrivingMessage) => void) | undefined;
   readonly #system: System;
   readonly #config: SystemConfig;
   readonly #seed: () => number;
@@ -64,9 +64,9 @@ export class Cluster extends SimHost {
     };
   }
 
-  admit(arriving: ArrivingMessage): void {
-    this.onArriving?.(arriving);
-    this.network.admit(arriving.link, arriving.inFlightMessage);
+  admit(arrivingMessage: ArrivingMessage): void {
+    this.onArriving?.(arrivingMessage);
+    this.network.admit(arrivingMessage.link, arrivingMessage.inFlightMessage);
   }
 
   /** Returns the reason why the node halted, or undefined if it has not halted. */
@@ -75,9 +75,9 @@ export class Cluster extends SimHost {
   }
 
   /** Drops all messages between the two groups of nodes, in both directions. */
-  partition(these: readonly NodeId[], those: readonly NodeId[]): void {
-    for (const from of these) {
-      for (const to of those) {
+  partition(side: readonly NodeId[], otherSide: readonly NodeId[]): void {
+    for (const from of side) {
+      for (const to of otherSide) {
         if (from === to) continue;
         const links = [
           { from, to },

@@ -14,10 +14,13 @@ export function seedsToRun(usually: number): readonly number[] {
 }
 
 /** Asserts that a fuzz run found no problem. */
-export function expectNoProblem(seed: number, { violations, broken, live, halted, log }: FuzzResult): void {
-  const shown = selectedSeed === undefined ? log.slice(-30) : log;
-  const account = `SEED=${seed} shows all of it:\n${shown.join('\n')}`;
-  expect({ violations, broken, live, halted }, account).toEqual({
+export function expectNoProblem(
+  seed: number,
+  { violations, nonLinearizableKeys, isLive, halted, log }: FuzzResult,
+): void {
+  const shownLines = selectedSeed === undefined ? log.slice(-30) : log;
+  const account = `SEED=${seed} shows all of it:\n${shownLines.join('\n')}`;
+  expect({ violations, broken: nonLinearizableKeys, live: isLive, halted }, account).toEqual({
     violations: [],
     broken: [],
     live: true,

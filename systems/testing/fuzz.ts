@@ -13,14 +13,14 @@ export interface FuzzResult {
   /** Descriptions of the violated invariants. */
   readonly violations: readonly string[];
   /** Keys whose history is not linearizable. */
-  readonly broken: readonly string[];
+  readonly nonLinearizableKeys: readonly string[];
   /** True if reads and writes succeeded in time after all faults were healed. */
-  readonly live: boolean;
+  readonly isLive: boolean;
   readonly halted: readonly string[];
   readonly marks: { readonly [mark: string]: number };
   readonly history: readonly ObservedOperation[];
   readonly log: readonly string[];
-  readonly completed: number;
+  readonly completedCount: number;
 }
 
 /** Checks invariants by inspecting all nodes of a cluster. */
@@ -37,7 +37,7 @@ export interface FuzzSettings {
   readonly seed: string;
   readonly clients: number;
   /** The relative weight of each operation. */
-  readonly mix: { readonly [f: string]: number };
+  readonly operationWeights: { readonly [f: string]: number };
   /** The relative weight of each fault. */
   readonly faultWeights: object;
   /** The delay before the first fault. */
@@ -69,7 +69,7 @@ export class RandomChoices {
     return choices[Math.floor(this.next() * choices.length)]!;
   }
 
-  weighted(weights: object): string {
+  pickWeighted(weights: object): string {
     const entries = Object.entries(weights) as [string, number][];
     let at = this.next() * entries.reduce((sum, [, weight]) => sum + weight, 0);
     for (const [name, weight] of entries) if ((at -= weight) < 0) return name;
@@ -82,9 +82,9 @@ export abstract class Fuzz {
   protected readonly cluster: Cluster;
   protected readonly settings: FuzzSettings;
   /** True once the phase with faults is over. Only the final operations run after that. */
-  protected stopped = false;
+  protected isFaultPhaseOver = false;
   readonly #monitor: InvariantMonitor;
-  readonly #history: (ObservedOperation & { completion: Completion | undefined; completed: number })[] = [];
+  readonly #history: (ObservedOperation & { completion: Completion | undefined; completedAt: number })[] = [];
   readonly #log: string[] = [];
   /** A counter that orders all invocations and completions. */
   #logicalTime = 0;
@@ -111,23 +111,23 @@ export abstract class Fuzz {
     for (let worker = 0; worker < settings.clients; worker++) this.#runClient(cluster.client());
     this.schedule(settings.firstFaultDelayMs, () => this.#injectFault());
     this.advance(FAULT_PHASE_MS);
-    this.stopped = true;
+    this.isFaultPhaseOver = true;
     this.healEverything();
     this.advance(settings.recovery);
-    const live = this.finalRounds();
+    const isLive = this.finalRounds();
     this.#monitor.compare?.();
-    const broken = KEYS.filter(
+    const nonLinearizableKeys = KEYS.filter(
       (key) => !isLinearizable(this.#history.filter(({ invocation }) => invocation.key === key)),
     );
     return {
       violations: this.#monitor.violations,
-      broken,
-      live,
+      nonLinearizableKeys,
+      isLive,
       halted: cluster.nodes.flatMap((id) => cluster.haltReason(id) ?? []),
       marks: cluster.marks,
       history: this.#history,
       log: this.#log,
-      completed: this.#history.filter(({ completion }) => completion?.type === 'ok').length,
+      completedCount: this.#history.filter(({ completion }) => completion?.type === 'ok').length,
     };
   }
 
@@ -142,7 +142,7 @@ export abstract class Fuzz {
   protected onMark(_node: NodeId, _mark: string): void {}
 
   #runClient(client: Client): void {
-    if (this.stopped) return;
+    if (this.isFaultPhaseOver) return;
     this.#invoke(client, this.#drawInvocation(), 150 + this.random.next() * 600, (completion) => {
       // A client is closed after an `info` outcome, so continue with a new client.
       const next = completion.type === 'info' ? this.cluster.client() : client;
@@ -154,26 +154,26 @@ export abstract class Fuzz {
     client: Client,
     invocation: Invocation,
     timeout: number,
-    then: (completion: Completion) => void,
+    callback: (completion: Completion) => void,
   ): void {
     const observed = {
       invocation,
-      invoked: this.#logicalTime++,
+      invokedAt: this.#logicalTime++,
       completion: undefined as Completion | undefined,
-      completed: Infinity,
+      completedAt: Infinity,
     };
     this.#history.push(observed);
     client.invoke(invocation, timeout, (completion) => {
       if (observed.completion !== undefined) throw new Error('a client called done twice');
       observed.completion = completion;
-      observed.completed = this.#logicalTime++;
+      observed.completedAt = this.#logicalTime++;
       this.logLine(`client ${JSON.stringify(invocation)} ${JSON.stringify(completion)}`);
-      then(completion);
+      callback(completion);
     });
   }
 
   #drawInvocation(): Invocation {
-    const f = this.random.weighted(this.settings.mix);
+    const f = this.random.pickWeighted(this.settings.operationWeights);
     const key = this.random.pick(KEYS);
     const fresh = `${++this.#valueCount},`;
     switch (f) {
@@ -202,7 +202,7 @@ export abstract class Fuzz {
   #injectFault(): void {
     const { cluster, random, settings } = this;
     if (cluster.queue.now >= FAULT_PHASE_MS) return;
-    const name = random.weighted(settings.faultWeights);
+    const name = random.pickWeighted(settings.faultWeights);
     this.logLine(`trouble: ${name}`);
     const active = this.nodeWithRole(this.activeRole);
     if (!this.injectFault(name, active)) this.#injectCommonFault(name, active);
@@ -254,20 +254,20 @@ export abstract class Fuzz {
     );
   }
 
-  protected isolateNodes(some: readonly NodeId[]): void {
-    const others = this.cluster.nodes.filter((id) => !some.includes(id));
-    this.cluster.partition(some, others);
+  protected isolateNodes(isolatedNodes: readonly NodeId[]): void {
+    const others = this.cluster.nodes.filter((id) => !isolatedNodes.includes(id));
+    this.cluster.partition(isolatedNodes, others);
   }
 
   /**
-   * Cuts a random fraction `share` of the links that match `among`. Messages on those links are either dropped, or held
+   * Cuts a random fraction `share` of the links that match `predicate`. Messages on those links are either dropped, or held
    * and delivered late when the link is healed.
    */
-  #cutRandomLinks(share: number, among: (link: Link) => boolean): void {
+  #cutRandomLinks(share: number, predicate: (link: Link) => boolean): void {
     const mode = this.random.pick(['discard', 'stall'] as const);
     const { network } = this.cluster;
     network.cut(
-      network.links.filter((link) => among(link) && this.random.next() < share),
+      network.links.filter((link) => predicate(link) && this.random.next() < share),
       mode,
     );
   }
@@ -285,7 +285,7 @@ export abstract class Fuzz {
     if (cluster.getNode(id).node === undefined) return;
     cluster.crashNow(id, (pending, nextAppend) => ({
       operations: Math.floor(this.random.next() * (pending + 1)),
-      torn: Math.floor(this.random.next() * nextAppend),
+      tornBytes: Math.floor(this.random.next() * nextAppend),
     }));
     this.logLine(`${id} crashed`);
     this.schedule(downFor, () => this.#restart(id));
@@ -300,7 +300,7 @@ export abstract class Fuzz {
   protected healEverything(): void {
     const { cluster } = this;
     cluster.healAll();
-    cluster.calm();
+    cluster.stopBackgroundFaults();
     for (const id of cluster.nodes) {
       this.resume(id);
       this.#restart(id);
@@ -311,19 +311,19 @@ export abstract class Fuzz {
   /** Reads and writes each key. Returns whether all operations succeeded. */
   protected finalRound(): boolean {
     let open = KEYS.length;
-    let good = true;
+    let allSucceeded = true;
     for (const key of KEYS) {
       const client = this.cluster.client();
       this.#invoke(client, { f: 'get', key }, 2000, (read) => {
         this.#invoke(client, { f: 'append', key, value: `${++this.#valueCount},` }, 2000, (appended) => {
-          good &&= read.type === 'ok' && appended.type === 'ok';
+          allSucceeded &&= read.type === 'ok' && appended.type === 'ok';
           open--;
         });
       });
     }
     const end = this.cluster.queue.now + 4000;
     while (open > 0 && this.cluster.queue.now < end) this.advance(50);
-    return good && open === 0;
+    return allSucceeded && open === 0;
   }
 
   protected advance(duration: number): void {

@@ -6,14 +6,14 @@ import { isLinearizable, type ObservedOperation } from './linearizable.ts';
 function op(
   f: string,
   value: Json,
-  invoked: number,
-  completed: number,
+  invokedAt: number,
+  completedAt: number,
   end: string,
   seen: Json = null,
 ): ObservedOperation {
   const completion =
     end === 'mismatch' ? { type: 'fail' as const, error: end } : { type: end as 'ok' | 'info', value: seen };
-  return { invocation: { f, key: 'x', value }, invoked, completed, completion };
+  return { invocation: { f, key: 'x', value }, invokedAt, completedAt, completion };
 }
 
 test.each<[string, boolean, ObservedOperation[]]>([

@@ -4,17 +4,17 @@
  */
 import type { Completion, Invocation } from '../contract.ts';
 
-/** One operation as a client saw it. `invoked` and `completed` are positions in the order of all events. */
+/** One operation as a client saw it. `invokedAt` and `completedAt` are positions in the order of all events. */
 export interface ObservedOperation {
   readonly invocation: Invocation;
-  readonly invoked: number;
+  readonly invokedAt: number;
   /** Undefined if the operation never completed, which is equivalent to `info`. */
   readonly completion: Completion | undefined;
-  readonly completed: number;
+  readonly completedAt: number;
 }
 
 interface TimedOperation {
-  readonly observed: ObservedOperation;
+  readonly operation: ObservedOperation;
   readonly from: number;
   /** The completion time, or Infinity if the operation may take effect at any time after its invocation, or never. */
   readonly to: number;
@@ -31,24 +31,24 @@ export function isLinearizable(operations: readonly ObservedOperation[]): boolea
   const all = operations.flatMap(stepOf);
   // Sort completed operations first, so that operations of unknown outcome are tried only if needed.
   const steps = withoutUnobservedWrites(all).sort((a, b) => a.to - b.to);
-  const taken = new Uint8Array(steps.length);
-  const tried = new Set<string>();
+  const isLinearized = new Uint8Array(steps.length);
+  const visitedStates = new Set<string>();
 
   const search = (value: string | null, mustTake: number): boolean => {
-    if (mustTake === 0 || tried.size > MAX_STATES) return true;
-    const memory = `${String.fromCharCode(...taken)}:${String(value)}`;
-    if (tried.has(memory)) return false;
-    tried.add(memory);
+    if (mustTake === 0 || visitedStates.size > MAX_STATES) return true;
+    const memory = `${String.fromCharCode(...isLinearized)}:${String(value)}`;
+    if (visitedStates.has(memory)) return false;
+    visitedStates.add(memory);
     // The next operation must have been invoked before the earliest remaining completion.
-    const horizon = steps[taken.indexOf(0)]!.to;
+    const horizon = steps[isLinearized.indexOf(0)]!.to;
     for (let at = 0; at < steps.length; at++) {
-      const { observed, from, to } = steps[at]!;
-      if (taken[at] || from > horizon) continue;
-      const next = valueAfter(observed, value);
+      const { operation, from, to } = steps[at]!;
+      if (isLinearized[at] || from > horizon) continue;
+      const next = valueAfter(operation, value);
       if (next === undefined) continue;
-      taken[at] = 1;
+      isLinearized[at] = 1;
       if (search(next, mustTake - (to === Infinity ? 0 : 1))) return true;
-      taken[at] = 0;
+      isLinearized[at] = 0;
     }
     return false;
   };
@@ -60,28 +60,28 @@ export function isLinearizable(operations: readonly ObservedOperation[]): boolea
  * failed, in which case nothing is removed.
  */
 function withoutUnobservedWrites(steps: readonly TimedOperation[]): TimedOperation[] {
-  if (steps.some(({ observed }) => observed.completion?.type === 'fail')) return [...steps];
+  if (steps.some(({ operation }) => operation.completion?.type === 'fail')) return [...steps];
   // Collect the values that were read, and the expected value of each cas that may have succeeded.
   const seen: string[] = [];
-  for (const { observed } of steps) {
-    const { f, value } = observed.invocation;
-    if (f === 'get') seen.push(String(observed.completion?.value));
+  for (const { operation } of steps) {
+    const { f, value } = operation.invocation;
+    if (f === 'get') seen.push(String(operation.completion?.value));
     else if (f === 'cas' && Array.isArray(value)) seen.push(String(value[0]));
   }
-  return steps.filter(({ observed: { invocation }, to }) => {
+  return steps.filter(({ operation: { invocation }, to }) => {
     if (to !== Infinity || invocation.f === 'delete') return true;
     const written = String(Array.isArray(invocation.value) ? invocation.value[1] : invocation.value);
     return seen.some((text) => text.includes(written));
   });
 }
 
-function stepOf(observed: ObservedOperation): TimedOperation[] {
-  const { invocation, invoked, completion, completed } = observed;
+function stepOf(observedOperation: ObservedOperation): TimedOperation[] {
+  const { invocation, invokedAt, completion, completedAt } = observedOperation;
   if (completion === undefined || completion.type === 'info') {
-    return invocation.f === 'get' ? [] : [{ observed, from: invoked, to: Infinity }];
+    return invocation.f === 'get' ? [] : [{ operation: observedOperation, from: invokedAt, to: Infinity }];
   }
   if (completion.type === 'fail' && completion.error !== 'mismatch') return [];
-  return [{ observed, from: invoked, to: completed }];
+  return [{ operation: observedOperation, from: invokedAt, to: completedAt }];
 }
 
 /** Returns the key's value after the operation, or undefined if the operation's result is impossible for `value`. */
@@ -89,10 +89,11 @@ function valueAfter(
   { invocation, completion }: ObservedOperation,
   value: string | null,
 ): string | null | undefined {
-  const known = completion?.type === 'ok' || completion?.type === 'fail' ? completion : undefined;
+  const definiteCompletion =
+    completion?.type === 'ok' || completion?.type === 'fail' ? completion : undefined;
   switch (invocation.f) {
     case 'get':
-      return known?.value === value ? value : undefined;
+      return definiteCompletion?.value === value ? value : undefined;
     case 'put':
       return String(invocation.value);
     case 'append':
@@ -101,9 +102,9 @@ function valueAfter(
       return null;
     case 'cas': {
       const [expected, next] = invocation.value as readonly [string, string];
-      if (known?.type === 'fail') return value === expected ? undefined : value;
+      if (definiteCompletion?.type === 'fail') return value === expected ? undefined : value;
       if (value === expected) return next;
-      return known?.type === 'ok' ? undefined : value;
+      return definiteCompletion?.type === 'ok' ? undefined : value;
     }
     default:
       return undefined;

@@ -98,17 +98,18 @@ export abstract class TranscriptPlayer implements Player {
       onLog: (node, event, data) => this.print(`${node} ${event}${formatFields(data)}`),
       onMark: (node, mark) => this.onMark(node, mark),
     });
-    this.#cluster.onArriving = ({ link: { from, to, cut }, inFlightMessage: parcel }) => {
-      const text = this.#isVerbose ? this.describeMessage(parcel.message.json) : undefined;
-      if (text !== undefined) this.onMessage(`${from}>${to} ${text}${cut === undefined ? '' : '  (lost)'}`);
+    this.#cluster.onArriving = ({ link: { from, to, cutMode }, inFlightMessage }) => {
+      const text = this.#isVerbose ? this.describeMessage(inFlightMessage.message.json) : undefined;
+      if (text !== undefined)
+        this.onMessage(`${from}>${to} ${text}${cutMode === undefined ? '' : '  (lost)'}`);
     };
     this.#cluster.start();
   }
 
-  #crash(id: NodeId, [how, bytes]: readonly string[]): void {
+  #crash(id: NodeId, [mode, bytes]: readonly string[]): void {
     this.cluster.crashNow(id, (pending, nextAppend) => {
-      if (how === 'keep') return { operations: pending, torn: 0 };
-      return { operations: 0, torn: how === 'torn' ? nextAppend - Number(bytes) : 0 };
+      if (mode === 'keep') return { operations: pending, tornBytes: 0 };
+      return { operations: 0, tornBytes: mode === 'torn' ? nextAppend - Number(bytes) : 0 };
     });
   }
 }

@@ -81,21 +81,25 @@ export class TxnNode extends RaftNode<TxnMachine> {
         this.env.reply(id, refusal);
         return;
       }
-      const { machine, appliedIndex: applied, term } = this.member;
+      const { machine, appliedIndex, term } = this.member;
       const { isolation } = this.#settings;
-      const transaction = new Transaction(request, machine.store, applied, { isolation, bugs: this.#bugs });
+      const transaction = new Transaction(request, machine.store, appliedIndex, {
+        isolation,
+        bugs: this.#bugs,
+      });
       this.#continueTransaction({ id, request, transaction, term, triesLeft, previousSteps: before });
     };
     if (this.#isForAnyNode(request) || this.#bugs.has('begin-before-caught-up')) start();
     else this.reads.add(start);
   }
 
-  #continueTransaction(running: RunningTransaction): void {
-    const { id, transaction, term, previousSteps } = running;
+  #continueTransaction(runningTransaction: RunningTransaction): void {
+    const { id, transaction, term, previousSteps } = runningTransaction;
     if (this.member.term !== term || this.member.role !== 'leader') {
-      const isMoved = this.#bugs.has('snapshot-renewed-at-failover') && readsOnly(running.request.steps);
+      const isMoved =
+        this.#bugs.has('snapshot-renewed-at-failover') && readsOnly(runningTransaction.request.steps);
       if (isMoved) transaction.switchSnapshot(this.member.appliedIndex);
-      else if (!this.#isForAnyNode(running.request)) {
+      else if (!this.#isForAnyNode(runningTransaction.request)) {
         this.#markingEnv.reached('ended-by-failover');
         this.env.reply(id, { refused: 'not-leader', leader: this.member.leader });
         return;
@@ -111,12 +115,12 @@ export class TxnNode extends RaftNode<TxnMachine> {
       if (transaction.step((key) => this.#uncommittedWrite(key), previousSteps))
         this.#markingEnv.reached('own-write-read');
       if (statementTime > 0 && !transaction.isDone) {
-        this.#runningTransactions.set(this.env.setTimer(statementTime), running);
+        this.#runningTransactions.set(this.env.setTimer(statementTime), runningTransaction);
         return;
       }
     }
-    if (readsOnly(running.request.steps)) this.env.reply(id, { ok: transaction.stepResults });
-    else this.#commit(running);
+    if (readsOnly(runningTransaction.request.steps)) this.env.reply(id, { ok: transaction.stepResults });
+    else this.#commit(runningTransaction);
   }
 
   #commit({ id, request, transaction, triesLeft }: RunningTransaction): void {

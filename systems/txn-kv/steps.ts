@@ -22,8 +22,8 @@ export function readsOnly(steps: readonly Step[]): boolean {
 }
 
 /** Returns a key's value after a write step. Appending to a non-list value produces a list of both. */
-export function valueAfterWrite([f, , value]: Step, held: Json): Json {
+export function valueAfterWrite([f, , value]: Step, currentValue: Json): Json {
   if (f === 'w') return value;
-  if (held === null) return [value];
-  return isList(held) ? [...held, value] : [held, value];
+  if (currentValue === null) return [value];
+  return isList(currentValue) ? [...currentValue, value] : [currentValue, value];
 }

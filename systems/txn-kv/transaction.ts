@@ -77,20 +77,21 @@ export class Transaction {
    * Executes the next step and returns whether it read one of this transaction's own writes. `before` holds the results
    * of an earlier attempt, and is set only by a seeded bug.
    */
-  step(uncommitted: UncommittedReader, before: readonly Step[] | undefined): boolean {
+  step(uncommittedReader: UncommittedReader, before: readonly Step[] | undefined): boolean {
     const step = this.#request.steps[this.#stepResults.length]!;
     const [f, key] = step;
-    const own = this.#ownWrites.get(key);
+    const ownWrite = this.#ownWrites.get(key);
     const seen = this.#visibleVersion(key);
     if (f === 'r') {
-      const value = before?.[this.#stepResults.length]?.[2] ?? own ?? uncommitted(key) ?? seen.value;
+      const value =
+        before?.[this.#stepResults.length]?.[2] ?? ownWrite ?? uncommittedReader(key) ?? seen.value;
       this.#stepResults.push([f, key, value]);
       if (this.#isolation === 'serializable' && !this.#bugs.has('reads-unchecked'))
         this.#addCommitCondition(key, seen);
-      return own !== undefined;
+      return ownWrite !== undefined;
     }
     this.#addCommitCondition(key, seen);
-    this.#ownWrites.set(key, valueAfterWrite(step, own ?? seen.value));
+    this.#ownWrites.set(key, valueAfterWrite(step, ownWrite ?? seen.value));
     this.#stepResults.push(step);
     return false;
   }

@@ -24,23 +24,23 @@ type NamespaceState = readonly string[];
 
 const namespaceStep: ReferenceStep<NamespaceState> = (state, f, value) => {
   const [from, to] = Array.isArray(value) ? (value as [string, string]) : [String(value), ''];
-  const there = (path: string): boolean => state.includes(path);
+  const exists = (path: string): boolean => state.includes(path);
   const others = state.filter((path) => path !== from);
   switch (f) {
     case 'create':
-      return there(from) ? [['exists', state]] : [['done', [...state, from].sort()]];
+      return exists(from) ? [['exists', state]] : [['done', [...state, from].sort()]];
     case 'delete':
-      return there(from) ? [['done', others]] : [['no-such-file', state]];
+      return exists(from) ? [['done', others]] : [['no-such-file', state]];
     case 'rename':
     case 'snapshot': {
-      const wrong: [Json, NamespaceState][] = [];
-      if (!there(from)) wrong.push(['no-such-file', state]);
-      if (there(to)) wrong.push(['exists', state]);
-      const kept = f === 'rename' ? others : state;
-      return wrong.length > 0 ? wrong : [['done', [...kept, to].sort()]];
+      const wrongOutcomes: [Json, NamespaceState][] = [];
+      if (!exists(from)) wrongOutcomes.push(['no-such-file', state]);
+      if (exists(to)) wrongOutcomes.push(['exists', state]);
+      const keptPaths = f === 'rename' ? others : state;
+      return wrongOutcomes.length > 0 ? wrongOutcomes : [['done', [...keptPaths, to].sort()]];
     }
     case 'stat':
-      return [[there(from), state]];
+      return [[exists(from), state]];
     default:
       return [[state, state]];
   }
@@ -48,25 +48,25 @@ const namespaceStep: ReferenceStep<NamespaceState> = (state, f, value) => {
 
 interface SnapshotState {
   readonly content: Json;
-  readonly taken: { readonly [n: string]: Json };
+  readonly snapshots: { readonly [n: string]: Json };
 }
 
 const snapshotStep: ReferenceStep<SnapshotState> = (state, f, value) => {
-  const { content, taken } = state;
+  const { content, snapshots } = state;
   const n = String(value);
-  const isThere = Object.hasOwn(taken, n);
+  const isThere = Object.hasOwn(snapshots, n);
   switch (f) {
     case 'write':
-      return [[value, { content: value, taken }]];
+      return [[value, { content: value, snapshots }]];
     case 'read':
       return [[content, state]];
     case 'snapshot': {
       if (isThere) return [['exists', state]];
-      const done: [Json, SnapshotState] = ['done', { content, taken: { ...taken, [n]: content } }];
+      const done: [Json, SnapshotState] = ['done', { content, snapshots: { ...snapshots, [n]: content } }];
       return content === null ? [done, ['no-such-file', state]] : [done];
     }
     default:
-      return [[isThere ? taken[n]! : 'no-such-file', state]];
+      return [[isThere ? snapshots[n]! : 'no-such-file', state]];
   }
 };
 
@@ -124,8 +124,8 @@ function describeModel<S>(
     const step: StepFunction<S> = (state, { f, value = null }, output) => {
       const all = options(state, f, value);
       if (output === undefined || uncheckedFunctions.includes(f)) return all[0]![1];
-      const told = JSON.stringify(withoutOffsets(output.value ?? null));
-      const fitting = all.find(([answer]) => JSON.stringify(withoutOffsets(answer)) === told);
+      const resultText = JSON.stringify(withoutOffsets(output.value ?? null));
+      const fitting = all.find(([answer]) => JSON.stringify(withoutOffsets(answer)) === resultText);
       return fitting ? fitting[1] : ILLEGAL;
     };
 
@@ -194,7 +194,7 @@ describeModel<NamespaceState>('namespace', {
 
 describeModel<SnapshotState>('snapshots', {
   model: snapshotModel,
-  init: { content: null, taken: {} },
+  init: { content: null, snapshots: {} },
   options: snapshotStep,
   functions: {
     write: fc.constantFrom('x', 'y'),
@@ -227,7 +227,7 @@ describeModel<RecordLogState>('record-log', {
 
 const cases: readonly [name: string, model: Model, history: string, verdict: string][] = [
   [
-    'a file is at both of its places during a rename',
+    'a file exists at both paths during a rename',
     namespaceModel(),
     `0 0 invoke create "/a"
      1 0 ok     create "done"
@@ -238,7 +238,7 @@ const cases: readonly [name: string, model: Model, history: string, verdict: str
     'invalid',
   ],
   [
-    'where both are wrong, either is said',
+    'if two errors apply, either may be returned',
     namespaceModel(),
     `0 0 invoke create "/b"
      1 0 ok     create "done"
@@ -262,7 +262,7 @@ const cases: readonly [name: string, model: Model, history: string, verdict: str
     'invalid',
   ],
   [
-    'a snapshot beside a write shows one or the other, and the same for ever',
+    'a snapshot concurrent with a write must keep showing either the old or the new value',
     snapshotModel(),
     `0 0 invoke write "1"
      1 0 ok     write "1"
@@ -277,7 +277,7 @@ const cases: readonly [name: string, model: Model, history: string, verdict: str
     'invalid',
   ],
   [
-    'what was written is gone for a snapshot',
+    'a snapshot lacks an earlier write',
     snapshotModel(),
     `0 0 invoke write "1"
      1 0 ok     write "1"
@@ -286,7 +286,7 @@ const cases: readonly [name: string, model: Model, history: string, verdict: str
     'invalid',
   ],
   [
-    'a record that is there twice',
+    'a duplicated record',
     recordLog(),
     `0 0 invoke append "1"
      1 0 ok     append 20
@@ -295,7 +295,7 @@ const cases: readonly [name: string, model: Model, history: string, verdict: str
     'invalid',
   ],
   [
-    'records wherever they lie',
+    'records at arbitrary offsets',
     recordLog(),
     `0 0 invoke append "1"
      1 1 invoke append "2"

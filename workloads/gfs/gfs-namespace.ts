@@ -40,12 +40,12 @@ class NamesGenerator implements Generator {
   next(): Invocation {
     const f = this.#weights.draw(this.#random);
     const count = this.#paths.length;
-    const [from, further] = [this.#random.int(count), this.#random.int(Math.max(1, count - 1))];
+    const [from, distance] = [this.#random.int(count), this.#random.int(Math.max(1, count - 1))];
     const path = this.#paths[from]!;
     if (f === 'list') return { f };
     if (f !== 'rename' && f !== 'snapshot') return { f, value: path };
     // The destination differs from the source unless there is only one path.
-    return { f, value: [path, this.#paths[(from + 1 + further) % count]!] };
+    return { f, value: [path, this.#paths[(from + 1 + distance) % count]!] };
   }
 
   final(): readonly Invocation[] {

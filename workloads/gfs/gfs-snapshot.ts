@@ -54,11 +54,11 @@ class SnapshotGenerator implements Generator {
   next(): Invocation {
     const f = this.#weights.draw(this.#random);
     const file = this.#files[this.#random.int(this.#files.length)]!;
-    const back = this.#random.int(RECENT_SNAPSHOTS);
+    const age = this.#random.int(RECENT_SNAPSHOTS);
     const { key } = file;
     if (f === 'write') return { f, key, value: String(++file.writeCount) };
     if (f === 'snapshot') return { f, key, value: ++file.snapshotCount };
-    if (f === 'read-snapshot') return { f, key, value: Math.max(1, file.snapshotCount - back) };
+    if (f === 'read-snapshot') return { f, key, value: Math.max(1, file.snapshotCount - age) };
     return { f, key };
   }
 

@@ -36,10 +36,10 @@ type FileSystemBug =
 /** An in-memory file system that takes client operations. It is correct unless `broken` enables a bug. */
 class FileSystem {
   readonly #files = new Map<string, StoredFile>();
-  readonly #broken: FileSystemBug | undefined;
+  readonly #bug: FileSystemBug | undefined;
 
-  constructor(broken?: FileSystemBug) {
-    this.#broken = broken;
+  constructor(bug?: FileSystemBug) {
+    this.#bug = bug;
   }
 
   invoke({ f, key = '', value }: Invocation): Completion {
@@ -60,9 +60,9 @@ class FileSystem {
       case 'snapshot': {
         if (!file) return missing;
         if (this.#files.has(value as string)) return { type: 'fail', error: 'exists' };
-        const shares = this.#broken === 'shared-snapshot' || f === 'rename';
+        const shares = this.#bug === 'shared-snapshot' || f === 'rename';
         this.#files.set(value as string, shares ? file : { bytes: file.bytes, records: [...file.records] });
-        if (f === 'rename' && this.#broken !== 'half-rename') this.#files.delete(key);
+        if (f === 'rename' && this.#bug !== 'half-rename') this.#files.delete(key);
         return { type: 'ok' };
       }
       case 'stat':
@@ -71,13 +71,13 @@ class FileSystem {
         return { type: 'ok', value: [...this.#files.keys()].sort() };
       case 'read': {
         if (!file) return missing;
-        const offset = argument.offset + (this.#broken === 'elsewhere' ? 64 : 0);
+        const offset = argument.offset + (this.#bug === 'elsewhere' ? 64 : 0);
         return { type: 'ok', value: file.bytes.slice(offset, offset + argument.length), node: 'n2' };
       }
       case 'write': {
         if (!file) return missing;
         const { offset, data } = argument;
-        const written = this.#broken === 'torn' ? data.length / 2 : data.length;
+        const written = this.#bug === 'torn' ? data.length / 2 : data.length;
         const padded = file.bytes.padEnd(offset + data.length, '\0');
         file.bytes = padded.slice(0, offset) + data.slice(0, written) + padded.slice(offset + written);
         return { type: 'ok' };
@@ -87,8 +87,8 @@ class FileSystem {
         const offset = file.bytes.length;
         file.bytes += `${argument.data}#`;
         const number = file.records.length;
-        if (this.#broken !== 'lost-record' || number % 5 !== 4) file.records.push([offset, argument.data]);
-        if (this.#broken === 'doubled-record' && number % 5 === 4) {
+        if (this.#bug !== 'lost-record' || number % 5 !== 4) file.records.push([offset, argument.data]);
+        if (this.#bug === 'doubled-record' && number % 5 === 4) {
           file.records.push([file.bytes.length, argument.data]);
           file.bytes += `${argument.data}#`;
         }
@@ -106,26 +106,26 @@ class FileSystem {
  * Runs the operations in sequence and then the final reads. Each takes a second, so that no read is allowed to be
  * stale.
  */
-function historyOf(workload: Workload, generator: Generator, count: number, broken?: FileSystemBug): Op[] {
-  const files = new FileSystem(broken);
+function historyOf(workload: Workload, generator: Generator, count: number, bug?: FileSystemBug): Op[] {
+  const files = new FileSystem(bug);
   const history: Op[] = [];
   const invocations = Array.from({ length: count }, () => () => generator.next(0));
   const perform = (invocation: Invocation): void => {
     const { f, key, value } = invocation;
     const completion = workload.fromClient(invocation, files.invoke(workload.toClient(invocation)));
     generator.completed?.(invocation, completion);
-    const named = { process: 0, f, ...(key !== undefined && { key }) };
+    const commonFields = { process: 0, f, ...(key !== undefined && { key }) };
     const answer = completion.value === undefined ? value : completion.value;
     const index = history.length;
     history.push({
-      ...named,
+      ...commonFields,
       index,
       time: index * 1e9,
       type: 'invoke',
       ...(value !== undefined && { value }),
     });
     history.push({
-      ...named,
+      ...commonFields,
       index: index + 1,
       time: (index + 1) * 1e9,
       type: completion.type,
@@ -149,7 +149,7 @@ async function verdictOf(workload: Workload, check: Check, history: readonly Op[
 const gfsWorkloads = [gfsFile, gfsAppend, gfsNamespace, gfsSnapshot];
 
 describe.each(gfsWorkloads)('$name', (workload) => {
-  test('the same seed generates the same operations, and another seed different ones', () => {
+  test('a GFS workload generates the same operations for the same seed, and different ones for another', () => {
     const run = (seed: number): Op[] =>
       historyOf(workload, workload.generator({ keys: 3, ops: workload.functions }, randomOf(seed)), 60);
     expect(run(1)).toEqual(run(1));
@@ -164,9 +164,9 @@ describe.each(gfsWorkloads)('$name', (workload) => {
   test('a GFS workload respects operation weights, and never invokes an operation without a weight', () => {
     const [first, second] = Object.keys(workload.functions) as [string, string];
     const generator = workload.generator({ keys: 2, ops: { [first]: 3, [second]: 1 } }, randomOf(5));
-    const drawn = Array.from({ length: 4000 }, () => generator.next(0).f);
-    expect(new Set(drawn)).toEqual(new Set([first, second]));
-    expect(Math.abs(drawn.filter((f) => f === first).length / 4000 - 0.75)).toBeLessThan(0.04);
+    const drawnFunctions = Array.from({ length: 4000 }, () => generator.next(0).f);
+    expect(new Set(drawnFunctions)).toEqual(new Set([first, second]));
+    expect(Math.abs(drawnFunctions.filter((f) => f === first).length / 4000 - 0.75)).toBeLessThan(0.04);
   });
 
   test('a GFS workload rejects unknown functions and all-zero weights', () => {

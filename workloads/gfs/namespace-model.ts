@@ -31,14 +31,14 @@ export function namespaceModel(): Model<NamespaceState, NamespaceInput, Answer> 
     name: 'namespace',
     init: () => '',
     step(state, { f, value = null }, output) {
-      const said = output?.value;
+      const result = output?.value;
       switch (f) {
         case 'create':
-          return applyUnlessRefused(said, hasPath(state, value) ? [EXISTS] : [], state, () =>
+          return applyUnlessRefused(result, hasPath(state, value) ? [EXISTS] : [], state, () =>
             withPath(state, value),
           );
         case 'delete':
-          return applyUnlessRefused(said, hasPath(state, value) ? [] : [NO_SUCH_FILE], state, () =>
+          return applyUnlessRefused(result, hasPath(state, value) ? [] : [NO_SUCH_FILE], state, () =>
             withoutPath(state, value),
           );
         case 'rename':
@@ -49,12 +49,12 @@ export function namespaceModel(): Model<NamespaceState, NamespaceInput, Answer> 
             ...(hasPath(state, to) ? [EXISTS] : []),
           ];
           const source = f === 'rename' ? withoutPath(state, from) : state;
-          return applyUnlessRefused(said, refusals, state, () => withPath(source, to));
+          return applyUnlessRefused(result, refusals, state, () => withPath(source, to));
         }
         case 'stat':
-          return said === undefined || said === hasPath(state, value) ? state : ILLEGAL;
+          return result === undefined || result === hasPath(state, value) ? state : ILLEGAL;
         case 'list':
-          return said === undefined || (isList(said) && said.join('\n') === state) ? state : ILLEGAL;
+          return result === undefined || (isList(result) && result.join('\n') === state) ? state : ILLEGAL;
         default:
           throw new TypeError(`a namespace has no ${f}`);
       }
@@ -72,13 +72,13 @@ export function namespaceModel(): Model<NamespaceState, NamespaceInput, Answer> 
  * result matches either case.
  */
 function applyUnlessRefused(
-  said: Value | undefined,
+  result: Value | undefined,
   refusals: readonly string[],
   state: NamespaceState,
   next: () => NamespaceState,
 ): NamespaceState | Illegal {
-  if (refusals.length === 0) return said === undefined || said === DONE ? next() : ILLEGAL;
-  return said === undefined || refusals.some((refusal) => refusal === said) ? state : ILLEGAL;
+  if (refusals.length === 0) return result === undefined || result === DONE ? next() : ILLEGAL;
+  return result === undefined || refusals.some((refusal) => refusal === result) ? state : ILLEGAL;
 }
 
 function pathsIn(state: NamespaceState): readonly string[] {

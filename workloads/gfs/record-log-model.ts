@@ -60,15 +60,15 @@ function describeStep(
   { value }: { readonly value?: Value },
   output: Answer | undefined,
 ): string {
-  const asked = [f, ...(key === undefined ? [] : [key])];
+  const callWords = [f, ...(key === undefined ? [] : [key])];
   if (f === 'append') {
-    const told =
+    const resultText =
       output === undefined ? '?' : output.value === undefined ? 'ok' : JSON.stringify(output.value);
-    return `${[...asked, JSON.stringify(value)].join(' ')} → ${told}`;
+    return `${[...callWords, JSON.stringify(value)].join(' ')} → ${resultText}`;
   }
-  if (output === undefined) return `${asked.join(' ')} → ?`;
+  if (output === undefined) return `${callWords.join(' ')} → ?`;
   const records = isList(output.value) ? output.value.map(recordOf) : [];
   const last = records.slice(-SHOWN_RECORDS).map((record) => JSON.stringify(record));
   const text = [...(records.length > SHOWN_RECORDS ? ['…'] : []), ...last].join(', ');
-  return `${asked.join(' ')} → [${text}] (${records.length})`;
+  return `${callWords.join(' ')} → [${text}] (${records.length})`;
 }

@@ -30,9 +30,9 @@ export function snapshotModel(): Model<SnapshotState, SnapshotInput, Answer> {
     name: 'snapshots',
     init: () => stateOf(null, new Map()),
     step(state, { f, value = null }, output) {
-      const said = output?.value;
+      const result = output?.value;
       const says = (...answers: readonly Value[]): boolean =>
-        said === undefined || answers.some((answer) => answer === said);
+        result === undefined || answers.some((answer) => answer === result);
       const { content, taken } = state;
       switch (f) {
         case 'write':
@@ -41,13 +41,13 @@ export function snapshotModel(): Model<SnapshotState, SnapshotInput, Answer> {
           return says(content) ? state : ILLEGAL;
         case 'snapshot': {
           if (taken.has(Number(value))) return says(EXISTS) ? state : ILLEGAL;
-          if (said === NO_SUCH_FILE) return content === null ? state : ILLEGAL;
+          if (result === NO_SUCH_FILE) return content === null ? state : ILLEGAL;
           if (!says(DONE)) return ILLEGAL;
           return stateOf(content, new Map([...taken, [Number(value), content]]));
         }
         case 'read-snapshot': {
-          const held = taken.get(Number(value));
-          return says(held === undefined ? NO_SUCH_FILE : held) ? state : ILLEGAL;
+          const snapshotValue = taken.get(Number(value));
+          return says(snapshotValue === undefined ? NO_SUCH_FILE : snapshotValue) ? state : ILLEGAL;
         }
         default:
           throw new TypeError(`a file with snapshots has no ${f}`);
@@ -58,18 +58,18 @@ export function snapshotModel(): Model<SnapshotState, SnapshotInput, Answer> {
     keyOf: ({ key = '' }) => key,
     pure: ({ f }) => f === 'read' || f === 'read-snapshot',
     describeOperation: ({ f, key, value }, output) => {
-      const asked = [f, key, f === 'read' ? undefined : value].filter((word) => word !== undefined);
-      const said = output === undefined ? '?' : f === 'write' ? 'ok' : String(output.value ?? null);
-      return `${asked.join(' ')} → ${said}`;
+      const callWords = [f, key, f === 'read' ? undefined : value].filter((word) => word !== undefined);
+      const resultText = output === undefined ? '?' : f === 'write' ? 'ok' : String(output.value ?? null);
+      return `${callWords.join(' ')} → ${resultText}`;
     },
     describeState: ({ text }) => text,
   };
 }
 
 /** Builds a state. Snapshots are sorted by number so that equal states have the same `text`. */
-function stateOf(content: Value, taken: ReadonlyMap<number, Value>): SnapshotState {
-  const inOrder = [...taken].sort(([a], [b]) => a - b);
-  const held = inOrder.map(([n, value]) => `${n}: ${JSON.stringify(value)}`);
-  const text = [JSON.stringify(content), ...held].join(', ');
-  return { content, taken, text };
+function stateOf(content: Value, snapshots: ReadonlyMap<number, Value>): SnapshotState {
+  const inOrder = [...snapshots].sort(([a], [b]) => a - b);
+  const snapshotTexts = inOrder.map(([n, value]) => `${n}: ${JSON.stringify(value)}`);
+  const text = [JSON.stringify(content), ...snapshotTexts].join(', ');
+  return { content, taken: snapshots, text };
 }

@@ -22,10 +22,10 @@ interface Span {
   readonly to: number;
 }
 
-function counter(name: string, about: string, deltas: Span): Workload {
+function counter(name: string, description: string, deltas: Span): Workload {
   return {
     name,
-    about: `${about}; every node must converge on the total`,
+    about: `${description}; every node must converge on the total`,
     functions: FUNCTIONS,
     defaultKeys: 1,
     checks: ['final-sum', 'answers'],
@@ -62,6 +62,6 @@ class SumGenerator implements Generator {
   }
 
   isSettled(_: Invocation, { value }: Completion): boolean {
-    return typeof value !== 'number' || this.#possibleSums.has(value);
+    return typeof value !== 'number' || this.#possibleSums.includes(value);
   }
 }

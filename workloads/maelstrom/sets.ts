@@ -23,10 +23,10 @@ export const gSet: Workload = setWorkload(
   { add: 'add-element', read: 'read-elements' },
 );
 
-function setWorkload(name: string, about: string, words: { readonly [f: string]: string }): Workload {
+function setWorkload(name: string, description: string, words: { readonly [f: string]: string }): Workload {
   return {
     name,
-    about,
+    about: description,
     functions: FUNCTIONS,
     defaultKeys: 1,
     checks: ['everywhere', 'answers'],
@@ -62,7 +62,7 @@ class ReplicatedSetGenerator implements Generator {
 
   isSettled(_: Invocation, { value }: Completion): boolean {
     if (!isList(value)) return true;
-    const there = new Set(value.map(identityKey));
-    return this.#acknowledgedElements.every((element) => there.has(identityKey(element)));
+    const presentElements = new Set(value.map(identityKey));
+    return this.#acknowledgedElements.every((element) => presentElements.has(identityKey(element)));
   }
 }

@@ -127,8 +127,8 @@ class Server implements Node {
     return list;
   }
 
-  #addToTotal(key: string, by: number): void {
-    this.#totals.set(key, (this.#totals.get(key) ?? 0) + by);
+  #addToTotal(key: string, delta: number): void {
+    this.#totals.set(key, (this.#totals.get(key) ?? 0) + delta);
   }
 
   #maybeLoseWrite(undo: () => void): void {

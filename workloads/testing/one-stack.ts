@@ -19,8 +19,8 @@ export const system: System = {
         stack.push(value);
         return { type: 'ok' };
       }
-      const taken = bugs.includes('oldest-first') ? stack.shift() : stack.pop();
-      return taken === undefined ? { type: 'ok' } : { type: 'ok', value: taken };
+      const poppedValue = bugs.includes('oldest-first') ? stack.shift() : stack.pop();
+      return poppedValue === undefined ? { type: 'ok' } : { type: 'ok', value: poppedValue };
     };
     return {
       onStart: () => {},

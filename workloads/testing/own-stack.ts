@@ -7,14 +7,14 @@ export const workload: UserWorkload = {
   words: { push: 'put', pop: 'take' },
   generator({ drawFunction }) {
     let next = 1;
-    const inside = new Set<unknown>();
+    const pushedValues = new Set<unknown>();
     return {
       next: () => (drawFunction() === 'pop' ? { f: 'pop' } : { f: 'push', value: next++ }),
       completed({ f, value }, completion) {
-        if (f === 'push') inside.add(value);
-        else if (completion.type === 'ok') inside.delete(completion.value);
+        if (f === 'push') pushedValues.add(value);
+        else if (completion.type === 'ok') pushedValues.delete(completion.value);
       },
-      final: () => Array.from({ length: inside.size + 1 }, () => ({ f: 'pop' })),
+      final: () => Array.from({ length: pushedValues.size + 1 }, () => ({ f: 'pop' })),
     };
   },
   model: {

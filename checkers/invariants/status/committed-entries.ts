@@ -22,7 +22,7 @@ export class CommittedEntries implements GroupRule {
   readonly about = 'no two nodes commit different entries at the same index';
   readonly #hashes = new FirstReports<number, CitedObservation>();
   /** The first and the last entry of each term that are known to be committed, in the order of the terms. */
-  readonly #terms: { first: CommittedEntry; last: CommittedEntry }[] = [];
+  readonly #terms: { firstEntry: CommittedEntry; lastEntry: CommittedEntry }[] = [];
   #hasSeenTermOrHash = false;
 
   observe(observation: Observation): Broken | undefined {
@@ -47,19 +47,20 @@ export class CommittedEntries implements GroupRule {
   #checkHash(index: number, claim: CitedObservation): Broken | undefined {
     const first = this.#hashes.earlierReport(index, claim.node, claim)?.value;
     if (first === undefined || first.fields['commitHash'] === claim.fields['commitHash']) return undefined;
-    const who = first.node === claim.node ? `${claim.node} has` : `${first.node} and ${claim.node} have`;
-    return violationFrom(`${who} committed different entries at index ${index}`, first, claim);
+    const subject = first.node === claim.node ? `${claim.node} has` : `${first.node} and ${claim.node} have`;
+    return violationFrom(`${subject} committed different entries at index ${index}`, first, claim);
   }
 
   /** Terms never decrease along a log, so this finds a conflict even if no two statuses have the same index. */
   #checkTerm(entry: CommittedEntry): Broken | undefined {
     const terms = this.#terms;
-    const place = terms.findLastIndex(({ first }) => first.term < entry.term) + 1;
-    if (terms[place]?.first.term !== entry.term) terms.splice(place, 0, { first: entry, last: entry });
+    const place = terms.findLastIndex(({ firstEntry }) => firstEntry.term < entry.term) + 1;
+    if (terms[place]?.firstEntry.term !== entry.term)
+      terms.splice(place, 0, { firstEntry: entry, lastEntry: entry });
     const span = terms[place]!;
-    if (entry.index < span.first.index) span.first = entry;
-    if (entry.index > span.last.index) span.last = entry;
-    const [older, newer] = [terms[place - 1]?.last, terms[place + 1]?.first];
+    if (entry.index < span.firstEntry.index) span.firstEntry = entry;
+    if (entry.index > span.lastEntry.index) span.lastEntry = entry;
+    const [older, newer] = [terms[place - 1]?.lastEntry, terms[place + 1]?.firstEntry];
     if (older !== undefined && older.index >= entry.index) return conflictBetween(older, entry);
     return newer !== undefined && newer.index <= entry.index ? conflictBetween(newer, entry) : undefined;
   }
@@ -69,6 +70,6 @@ function conflictBetween(earlier: CommittedEntry, later: CommittedEntry): Broken
   const { node } = later.claim;
   const first = `${earlier.claim.node} committed an entry of term ${earlier.term} at index ${earlier.index}`;
   const second = `${node === earlier.claim.node ? 'later' : node} one of term ${later.term} at index ${later.index}`;
-  const why = earlier.index === later.index ? '' : ', but terms never decrease along a log';
-  return violationFrom(`${first}, and ${second}${why}`, earlier.claim, later.claim);
+  const reasonSuffix = earlier.index === later.index ? '' : ', but terms never decrease along a log';
+  return violationFrom(`${first}, and ${second}${reasonSuffix}`, earlier.claim, later.claim);
 }

@@ -62,10 +62,10 @@ class NeverDecreasesUntilRestart implements GroupRule {
     const last = this.#lastByNode.get(describeSource(observation));
     this.#lastByNode.set(describeSource(observation), observation);
     if (last?.incarnation !== incarnation || last.status[field]! <= value) return undefined;
-    const shown = (one: Observation): CitedObservation =>
+    const cite = (one: Observation): CitedObservation =>
       citeObservation(one, { role: one.status.role, term: one.status.term, [field]: one.status[field] });
-    const what = `the ${this.#fieldNoun} of ${node} fell from ${last.status[field]} to ${value} without a restart`;
-    return violationFrom(what, shown(last), shown(observation));
+    const description = `the ${this.#fieldNoun} of ${node} fell from ${last.status[field]} to ${value} without a restart`;
+    return violationFrom(description, cite(last), cite(observation));
   }
 
   missingEvidence(): string | undefined {

@@ -26,8 +26,8 @@ export interface RuleScope {
 
 /** Returns undefined for a field that is missing or null. */
 function fieldOf({ status }: Observation, name: string): Json | undefined {
-  const known = STATUS_FIELDS.find((field) => field === name);
-  return (known && status[known]) ?? valueAt(status.facts, name) ?? undefined;
+  const statusField = STATUS_FIELDS.find((field) => field === name);
+  return (statusField && status[statusField]) ?? valueAt(status.facts, name) ?? undefined;
 }
 
 /** Returns the same text for `7` and `"7"`, and for objects that differ only in the order of their members. */
@@ -44,10 +44,10 @@ abstract class FieldRule implements GroupRule {
   readonly #scope: RuleScope;
   #hasSeenStatus = false;
 
-  constructor(field: string, scope: RuleScope, about: string) {
+  constructor(field: string, scope: RuleScope, description: string) {
     const conditions = Object.entries(scope.when).map(([name, value]) => `\`${name}\` is ${value}`);
-    const per = scope.per.map((name) => `\`${name}\``).join(' and ');
-    this.about = `${about}${per && ` for the same ${per}`}${conditions.length > 0 ? ` when ${conditions.join(' and ')}` : ''}`;
+    const groupingText = scope.per.map((name) => `\`${name}\``).join(' and ');
+    this.about = `${description}${groupingText && ` for the same ${groupingText}`}${conditions.length > 0 ? ` when ${conditions.join(' and ')}` : ''}`;
     this.field = field;
     this.#scope = scope;
   }
@@ -56,10 +56,10 @@ abstract class FieldRule implements GroupRule {
     const { per, when } = this.#scope;
     const [value, ...keys] = [this.field, ...per].map((name) => fieldOf(observation, name));
     if (value === undefined || keys.includes(undefined) || !this.accepts(value)) return undefined;
-    for (const [name, wanted] of Object.entries(when))
-      if (textOf(fieldOf(observation, name) ?? null) !== String(wanted)) return undefined;
+    for (const [name, requiredValue] of Object.entries(when))
+      if (textOf(fieldOf(observation, name) ?? null) !== String(requiredValue)) return undefined;
     this.#hasSeenStatus = true;
-    const shown = [...Object.keys(when), ...per, this.field].map((name) => [
+    const citedFields = [...Object.keys(when), ...per, this.field].map((name) => [
       name,
       fieldOf(observation, name),
     ]);
@@ -67,7 +67,7 @@ abstract class FieldRule implements GroupRule {
     return this.compare(
       value,
       key && ` for ${key}`,
-      citeObservation(observation, Object.fromEntries(shown)),
+      citeObservation(observation, Object.fromEntries(citedFields)),
       observation,
     );
   }
@@ -87,10 +87,10 @@ abstract class FieldRule implements GroupRule {
     return `\`${this.field}\``;
   }
 
-  /** `within` names the values of the `per` fields, as in ` for term 3`. */
+  /** `scopeText` names the values of the `per` fields, as in ` for term 3`. */
   protected abstract compare(
     value: Json,
-    within: string,
+    scopeText: string,
     claim: CitedObservation,
     observation: Observation,
   ): Broken | undefined;
@@ -130,18 +130,18 @@ export class NeverDecreases extends FieldRule {
 
   protected compare(
     value: Json,
-    within: string,
+    scopeText: string,
     claim: CitedObservation,
     observation: Observation,
   ): Broken | undefined {
     for (const [path, number] of numbersByPath(value)) {
-      const key = `${describeSource(observation)}${within} ${path}`;
+      const key = `${describeSource(observation)}${scopeText} ${path}`;
       const last = this.#lastValues.get(key);
       this.#lastValues.set(key, { number, claim });
       if (last === undefined || last.number <= number) continue;
       if (last.claim.incarnation !== claim.incarnation && !this.#isDurable) continue;
-      const what = `${this.field}${path} of ${claim.node} fell from ${last.number} to ${number}${within}`;
-      return violationFrom(what, last.claim, claim);
+      const description = `${this.field}${path} of ${claim.node} fell from ${last.number} to ${number}${scopeText}`;
+      return violationFrom(description, last.claim, claim);
     }
     return undefined;
   }
@@ -154,8 +154,8 @@ export class UniqueRule extends FieldRule {
     super(field, scope, `no two nodes report the same \`${field}\``);
   }
 
-  protected compare(value: Json, within: string, claim: CitedObservation): Broken | undefined {
-    const reported = `${this.field} ${textOf(value)}${within}`;
+  protected compare(value: Json, scopeText: string, claim: CitedObservation): Broken | undefined {
+    const reported = `${this.field} ${textOf(value)}${scopeText}`;
     const first = this.#owners.earlierReport(reported, claim.node, claim);
     if (first === undefined || first.node === claim.node) return undefined;
     return violationFrom(`${first.node} and ${claim.node} both reported ${reported}`, first.value, claim);
@@ -173,12 +173,12 @@ export class EqualRule extends FieldRule {
     return this.#values.comparisonCount;
   }
 
-  protected compare(value: Json, within: string, claim: CitedObservation): Broken | undefined {
+  protected compare(value: Json, scopeText: string, claim: CitedObservation): Broken | undefined {
     const text = textOf(value);
-    const first = this.#values.earlierReport(within, claim.node, { text, claim });
+    const first = this.#values.earlierReport(scopeText, claim.node, { text, claim });
     if (first === undefined || first.value.text === text) return undefined;
     const second = first.node === claim.node ? 'later' : claim.node;
-    const what = `${first.node} reported ${this.field} ${first.value.text}${within}, and ${second} ${text}`;
-    return violationFrom(what, first.value.claim, claim);
+    const description = `${first.node} reported ${this.field} ${first.value.text}${scopeText}, and ${second} ${text}`;
+    return violationFrom(description, first.value.claim, claim);
   }
 }

@@ -24,8 +24,8 @@ export class FunctionRule implements GroupRule {
   readonly #check: StatusFunction;
   readonly #lastByNode = new Map<string, Observation>();
 
-  constructor(check: StatusFunction, about: string) {
-    this.about = about;
+  constructor(check: StatusFunction, description: string) {
+    this.about = description;
     this.#check = check;
   }
 
@@ -34,18 +34,18 @@ export class FunctionRule implements GroupRule {
     const last = this.#lastByNode.get(describeSource(observation));
     this.#lastByNode.set(describeSource(observation), observation);
     const previous = last?.incarnation === incarnation ? last : undefined;
-    const what = this.#check(fieldsOf(observation), previous && fieldsOf(previous), node);
-    if (what === undefined || what === null) return undefined;
+    const violation = this.#check(fieldsOf(observation), previous && fieldsOf(previous), node);
+    if (violation === undefined || violation === null) return undefined;
     // `false` could mean either outcome.
-    if (typeof what !== 'string') {
-      const shown = what instanceof Promise ? 'a promise' : JSON.stringify(what);
+    if (typeof violation !== 'string') {
+      const resultText = violation instanceof Promise ? 'a promise' : JSON.stringify(violation);
       throw new TypeError(
-        `the function returned ${shown}; expected a description of the violation, or undefined`,
+        `the function returned ${resultText}; expected a description of the violation, or undefined`,
       );
     }
     const steps = previous === undefined ? [observation] : [previous, observation];
     return violationFrom(
-      `on ${node}, ${what}`,
+      `on ${node}, ${violation}`,
       ...steps.map((one) => citeObservation(one, reportedFieldsOf(one))),
     );
   }

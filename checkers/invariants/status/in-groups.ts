@@ -4,7 +4,7 @@ import { isObservation, type Observation, type GroupRule } from './observation.t
 
 export interface GroupedRule {
   readonly name: string;
-  readonly make: () => GroupRule;
+  readonly createRule: () => GroupRule;
   /** Returns undefined if the observation names no group, although it should. */
   readonly groupOf: (observation: Observation) => string | undefined;
   /** True if the plan did not ask for the rule. */
@@ -20,7 +20,7 @@ export class PerGroupInvariant implements Invariant {
 
   constructor(rule: GroupedRule) {
     this.name = rule.name;
-    this.about = rule.make().about;
+    this.about = rule.createRule().about;
     this.isDefault = rule.isDefault;
     this.#rule = rule;
   }
@@ -29,7 +29,7 @@ export class PerGroupInvariant implements Invariant {
     if (!isObservation(sample)) return undefined;
     const group = this.#rule.groupOf(sample);
     if (group === undefined) return undefined;
-    if (!this.#groups.has(group)) this.#groups.set(group, this.#rule.make());
+    if (!this.#groups.has(group)) this.#groups.set(group, this.#rule.createRule());
     return this.#groups.get(group)!.observe(sample);
   }
 

@@ -9,11 +9,11 @@ import type { Observation } from './observation.ts';
 const MIN_LEADER_CLAIM_NS = 2e9;
 
 interface NodeResponses {
-  readonly last: Observation;
-  /** The first of the consecutive responses that claim to lead the term of `last`. */
+  readonly lastObservation: Observation;
+  /** The first of the consecutive responses that claim to lead the term of `lastObservation`. */
   readonly claim: Observation | undefined;
-  /** Whether the node may have followed another leader in the term of `last`. */
-  readonly hasFollowed: boolean;
+  /** Whether the node may have followed another leader in the term of `lastObservation`. */
+  readonly mayHaveFollowedOtherLeader: boolean;
 }
 
 export class Leaderships {
@@ -32,13 +32,16 @@ export class Leaderships {
     const leads = role === this.#leaderRole;
     if (isPrinted === true) return leads ? term : undefined;
     const before = this.#responses.get(node);
-    const same =
-      before?.last.incarnation === incarnation && before.last.status.term === term ? before : undefined;
-    const hasFollowed = same?.hasFollowed === true || (!leads && !role.includes('candidate'));
-    const claim = leads ? (same?.claim ?? observation) : undefined;
-    this.#responses.set(node, { last: observation, claim, hasFollowed });
+    const sameTermResponses =
+      before?.lastObservation.incarnation === incarnation && before.lastObservation.status.term === term
+        ? before
+        : undefined;
+    const mayHaveFollowedOtherLeader =
+      sameTermResponses?.mayHaveFollowedOtherLeader === true || (!leads && !role.includes('candidate'));
+    const claim = leads ? (sameTermResponses?.claim ?? observation) : undefined;
+    this.#responses.set(node, { lastObservation: observation, claim, mayHaveFollowedOtherLeader });
     if (claim === undefined || claim === observation) return undefined;
-    return !hasFollowed || this.#isClaimLasting(claim, observation) ? term : undefined;
+    return !mayHaveFollowedOtherLeader || this.#isClaimLasting(claim, observation) ? term : undefined;
   }
 
   /** A term that only lags behind catches up once the leader commits, and its real leader steps down before long. */
@@ -48,9 +51,9 @@ export class Leaderships {
     if ((now.status.commit ?? 0) > (claim.status.commit ?? 0)) return true;
     return [...this.#responses.values()].some(
       (other) =>
-        other.last.node !== now.node &&
+        other.lastObservation.node !== now.node &&
         other.claim?.status.term === now.status.term &&
-        other.last.time >= due,
+        other.lastObservation.time >= due,
     );
   }
 }

@@ -54,8 +54,12 @@ export function citeObservation(
   };
 }
 
-export function violationFrom(what: string, ...observations: readonly CitedObservation[]): Broken {
-  return { what, nodes: [...new Set(observations.map(({ node }) => node))], evidence: { observations } };
+export function violationFrom(description: string, ...observations: readonly CitedObservation[]): Broken {
+  return {
+    what: description,
+    nodes: [...new Set(observations.map(({ node }) => node))],
+    evidence: { observations },
+  };
 }
 
 /** Some programs report numbers as strings. */

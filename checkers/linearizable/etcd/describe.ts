@@ -12,7 +12,7 @@ function describeRequest({ f, value }: EtcdRequest): string {
     case 'etcd.range':
       return `${rangeText(value)}${value.revision === undefined ? '' : ` at revision ${value.revision}`}`;
     case 'etcd.txn': {
-      const steps = (all: readonly EtcdStep[]): string => all.map(stepText).join(', ');
+      const steps = (etcdSteps: readonly EtcdStep[]): string => etcdSteps.map(stepText).join(', ');
       if (value.if.length === 0) return steps(value.then);
       const conditions = value.if.map((one) =>
         'version' in one
@@ -67,9 +67,9 @@ function rangeText({ key, end, limit }: EtcdRange): string {
 }
 
 function entriesText({ entries, count }: EtcdResult): string {
-  const shown = entries
+  const entryTexts = entries
     .slice(0, MAX_ENTRIES)
     .map(({ key, value, revision }) => `${key}=${value}@${revision}`);
-  const total = count === shown.length ? '' : ` of ${count} keys`;
-  return `[${[...shown, ...(entries.length > MAX_ENTRIES ? ['…'] : [])].join(', ')}]${total}`;
+  const total = count === entryTexts.length ? '' : ` of ${count} keys`;
+  return `[${[...entryTexts, ...(entries.length > MAX_ENTRIES ? ['…'] : [])].join(', ')}]${total}`;
 }

@@ -89,9 +89,12 @@ function applyRequest(
       return answering({ ...state, leases: [...new Set([...leases, request.value.lease])].sort() });
     case 'etcd.revoke': {
       const { lease } = request.value;
-      const kept = snapshot.entries.filter((entry) => entry.lease !== lease);
+      const remainingEntries = snapshot.entries.filter((entry) => entry.lease !== lease);
       return answering({
-        snapshot: kept.length < snapshot.entries.length ? nextSnapshot(snapshot, kept) : snapshot,
+        snapshot:
+          remainingEntries.length < snapshot.entries.length
+            ? nextSnapshot(snapshot, remainingEntries)
+            : snapshot,
         compacted,
         leases: leases.filter((other) => other !== lease),
       });
@@ -141,15 +144,15 @@ function sameResults(expected: readonly EtcdResult[], actual: readonly EtcdResul
       sameLists(
         a.entries,
         b.entries,
-        (held, read) =>
-          held.key === read.key &&
-          held.value === read.value &&
-          held.revision === read.revision &&
-          held.version === (read.version ?? held.version),
+        (stored, read) =>
+          stored.key === read.key &&
+          stored.value === read.value &&
+          stored.revision === read.revision &&
+          stored.version === (read.version ?? stored.version),
       ),
   );
 }
 
-function sameLists<T>(a: readonly T[], b: readonly T[], same: (a: T, b: T) => boolean): boolean {
-  return a.length === b.length && a.every((item, at) => same(item, b[at]!));
+function sameLists<T>(a: readonly T[], b: readonly T[], areEqual: (a: T, b: T) => boolean): boolean {
+  return a.length === b.length && a.every((item, at) => areEqual(item, b[at]!));
 }

@@ -16,7 +16,7 @@ interface Outcome extends LinearizableDetails {
   readonly verdict: string;
   readonly summary: string;
   /** How often the history was read again. */
-  readonly passes: number;
+  readonly rereadCount: number;
 }
 
 async function checkInSegments(
@@ -25,15 +25,15 @@ async function checkInSegments(
   model = KV_MODEL,
   ms = Infinity,
 ): Promise<Outcome> {
-  let passes = 0;
-  const reread = (push: (op: Op) => void): Promise<void> => {
-    passes++;
+  let rereadCount = 0;
+  const rereadHistory = (push: (op: Op) => void): Promise<void> => {
+    rereadCount++;
     history.forEach(push);
     return Promise.resolve();
   };
-  const checker = new LongLinearizable(model, {}, { reread, size, timeLimit: () => ms });
+  const checker = new LongLinearizable(model, {}, { rereadHistory, size, timeLimit: () => ms });
   const { verdict, summary, details } = await judge(checker, history);
-  return { ...(details as unknown as LinearizableDetails), verdict, summary, passes };
+  return { ...(details as unknown as LinearizableDetails), verdict, summary, rereadCount };
 }
 
 const SOAK_SETTINGS: TrafficSettings = {
@@ -42,7 +42,7 @@ const SOAK_SETTINGS: TrafficSettings = {
   clients: 10,
   keys: 2,
   values: 'unique',
-  unknown: 0.01,
+  unknownOutcomeFraction: 0.01,
   weights: { get: 5, put: 2, append: 1, cas: 2 },
 };
 
@@ -56,18 +56,18 @@ function putGetPairs(count: number): string {
 test('checking a long history in segments takes one pass if it is valid and its values are unique', async () => {
   expect(await checkInSegments([...simulate(SOAK_SETTINGS)], 500)).toMatchObject({
     verdict: 'valid',
-    passes: 0,
+    rereadCount: 0,
   });
 });
 
 test('a stale read near the end of a long history gets the same counterexample whether checked in segments or in memory', async () => {
   const history = [...withStaleRead(simulate(SOAK_SETTINGS), 7600)];
-  const whole = await judge(new Linearizable(KV_MODEL), history);
-  const { summary, keys, passes } = await checkInSegments(history, 500);
-  expect(whole.verdict).toBe('invalid');
-  expect([summary, passes]).toEqual([whole.summary, 1]);
+  const unsegmentedResult = await judge(new Linearizable(KV_MODEL), history);
+  const { summary, keys, rereadCount } = await checkInSegments(history, 500);
+  expect(unsegmentedResult.verdict).toBe('invalid');
+  expect([summary, rereadCount]).toEqual([unsegmentedResult.summary, 1]);
   expect(keys[0]!.counterexample).toEqual(
-    (whole.details as unknown as LinearizableDetails).keys[0]!.counterexample,
+    (unsegmentedResult.details as unknown as LinearizableDetails).keys[0]!.counterexample,
   );
 });
 
@@ -106,12 +106,12 @@ test(
   'checking a long history in segments gives every key the same verdict as checking in memory',
   { tags: ['deep'] },
   async () => {
-    const drawn = fc.record({
+    const settingsArbitrary = fc.record({
       seed: fc.nat(),
       clients: fc.integer({ min: 1, max: 5 }),
       keys: fc.integer({ min: 1, max: 3 }),
       values: fc.constantFrom<TrafficSettings['values']>('unique', 3, 12),
-      unknown: fc.constantFrom(0, 0.02, 0.1),
+      unknownOutcomeFraction: fc.constantFrom(0, 0.02, 0.1),
       weights: fc.constantFrom<TrafficSettings['weights']>(
         SOAK_SETTINGS.weights,
         { read: 2, write: 1, cas: 1 },
@@ -128,7 +128,7 @@ test(
     });
     const verdicts = ({ keys }: LinearizableDetails): object =>
       Object.fromEntries(keys.map(({ key, verdict, operations }) => [key, [verdict, operations]]));
-    const agrees = fc.asyncProperty(drawn, async ({ size, changes, ...rest }) => {
+    const agrees = fc.asyncProperty(settingsArbitrary, async ({ size, changes, ...rest }) => {
       let history = [...simulate({ ...rest, operations: 200 })];
       for (const [from, back, change] of changes) {
         const op = history.find(({ index, type }) => index >= from && (type === 'ok' || type === 'info'));
@@ -144,9 +144,9 @@ test(
             : history.with(history.indexOf(op), changed);
       }
       const model = 'get' in rest.weights ? KV_MODEL : (register() as Model);
-      const whole = await judge(new Linearizable(model, { explain: false }), history);
+      const unsegmentedResult = await judge(new Linearizable(model, { explain: false }), history);
       expect(verdicts(await checkInSegments(history, size, model))).toEqual(
-        verdicts(whole.details as unknown as LinearizableDetails),
+        verdicts(unsegmentedResult.details as unknown as LinearizableDetails),
       );
     });
     await fc.assert(agrees, { numRuns: caseCount(600) });

@@ -19,8 +19,8 @@ import {
 } from './recheck.ts';
 import { Segments, type KeyProgress } from './segments.ts';
 
-export interface LongOptions {
-  readonly reread: RereadHistory;
+export interface LongHistoryOptions {
+  readonly rereadHistory: RereadHistory;
   /** Returns the time limit in milliseconds, which may grow while the history is read. Replaces `timeout`. */
   readonly timeLimit: () => number;
   /** Returns what is left of the time limit. Defaults to counting from the creation of the checker. */
@@ -42,13 +42,13 @@ export class LongLinearizable implements Checker {
   constructor(
     model: Model,
     { timeout: _, explain = true, ...options }: LinearizableOptions,
-    { reread, timeLimit, size = SEGMENT_SIZE, ...long }: LongOptions,
+    { rereadHistory, timeLimit, size = SEGMENT_SIZE, ...long }: LongHistoryOptions,
   ) {
     const { timeLeft = () => Math.max(0, timeLimit() - (performance.now() - this.#startTime)) } = long;
     const { memory, algorithm, signal, modelOptions } = options;
     this.#model = model;
     this.#timeLimit = timeLimit;
-    this.#options = { ...options, counterexample: explain, reread, size, timeLeft };
+    this.#options = { ...options, counterexample: explain, rereadHistory, size, timeLeft };
     this.#segments = new Segments(model, {
       size,
       timeLeft,
@@ -76,7 +76,9 @@ export class LongLinearizable implements Checker {
     const rechecked = await this.#recheckKeys(keys.filter(({ failure }) => failure !== undefined));
     return buildCheckResult(this.#model, {
       operations: keys.reduce((sum, { operations }) => sum + operations, 0),
-      keys: keys.map((key) => rechecked.get(key.label) ?? this.#keyDetails(key, key.reason, key.explained)),
+      keys: keys.map(
+        (key) => rechecked.get(key.label) ?? this.#keyDetails(key, key.reason, key.explainedCount),
+      ),
       elapsed: performance.now() - this.#startTime,
       segmented: true,
     });
@@ -86,9 +88,9 @@ export class LongLinearizable implements Checker {
     const results = new Map<string, KeyDetails>();
     if (keys.length === 0) return results;
     const byLabel = new Map(keys.map((key) => [key.label, key]));
-    const { decided, operations } = await checkWindows(this.#model, keys, this.#options);
+    const { decidedPartitions, operations } = await checkWindows(this.#model, keys, this.#options);
     // Omit the longest linearizable prefix, because the recheck saw only part of the key's history.
-    for (const { longest: _, ...partition } of decided) {
+    for (const { longest: _, ...partition } of decidedPartitions) {
       const key = byLabel.get(partition.label)!;
       const details = keyDetails({ ...partition, operations: key.operations }, operations, this.#model);
       const { reason } = partition;
@@ -113,16 +115,16 @@ export class LongLinearizable implements Checker {
   }
 
   #keyDetails(
-    { label: key, operations, completions, algorithm, elapsed }: KeyProgress,
+    { label: key, operations, completions, algorithm, elapsedMs }: KeyProgress,
     reason: Omit<UnknownReason, 'explained' | 'completions'> | undefined,
     explained: number,
   ): KeyDetails {
-    if (reason === undefined) return { key, verdict: 'valid', operations, algorithm, elapsed };
+    if (reason === undefined) return { key, verdict: 'valid', operations, algorithm, elapsed: elapsedMs };
     const message =
       reason.kind === 'timeout'
         ? `no verdict within ${Math.round(this.#timeLimit()) / 1000} s`
         : reason.message;
-    const why = { ...reason, message, explained, completions };
-    return { key, verdict: 'unknown', operations, algorithm, elapsed, reason: why };
+    const unknownReason = { ...reason, message, explained, completions };
+    return { key, verdict: 'unknown', operations, algorithm, elapsed: elapsedMs, reason: unknownReason };
   }
 }

@@ -18,7 +18,7 @@ import { CounterexampleWindow } from './window.ts';
 export type RereadHistory = (push: (op: Op) => void, isDone: () => boolean) => Promise<unknown>;
 
 export interface RecheckOptions extends Omit<ParallelOptions, 'timeout'> {
-  readonly reread: RereadHistory;
+  readonly rereadHistory: RereadHistory;
   /** The approximate number of operations that the windows of all keys may hold in total. */
   readonly size: number;
   readonly timeLeft: () => number;
@@ -26,36 +26,38 @@ export interface RecheckOptions extends Omit<ParallelOptions, 'timeout'> {
 
 export interface CheckedWindows {
   /** The results of the keys for which the window was enough to decide the whole history. */
-  readonly decided: readonly CheckedPartition[];
-  /** The operations that the counterexamples in `decided` refer to. */
+  readonly decidedPartitions: readonly CheckedPartition[];
+  /** The operations that the counterexamples in `decidedPartitions` refer to. */
   readonly operations: RecordedOperations;
 }
 
 interface OpenWindow {
   readonly window: CounterexampleWindow;
   /** Index of the last op that belongs in the window. */
-  readonly until: number;
+  readonly lastIndex: number;
   readonly pendingInvocations: Set<Op>;
 }
 
-const MIN_WINDOW = 16;
+const MIN_WINDOW_SIZE = 16;
 
 export async function checkWindows(
   model: Model,
   keys: readonly KeyProgress[],
-  { reread, size, timeLeft, ...options }: RecheckOptions,
+  { rereadHistory, size, timeLeft, ...options }: RecheckOptions,
 ): Promise<CheckedWindows> {
   const reader = new OperationReader(model, options.modelOptions?.nullReads);
-  const share = Math.max(MIN_WINDOW, Math.floor(size / keys.length));
-  const whole = new Set(keys.filter(({ operations }) => operations <= 2 * share).map(({ label }) => label));
+  const share = Math.max(MIN_WINDOW_SIZE, Math.floor(size / keys.length));
+  const fullyReadKeys = new Set(
+    keys.filter(({ operations }) => operations <= 2 * share).map(({ label }) => label),
+  );
   const windows = new Map<string, CounterexampleWindow>();
   const filling = new Map<string, OpenWindow>();
   for (const { label, failure } of keys) {
-    const until = whole.has(label) ? Infinity : failure?.blocked?.return;
-    if (until === undefined) continue;
-    const window = new CounterexampleWindow(model as KeyModel, reader, share, failure?.blocked);
+    const lastIndex = fullyReadKeys.has(label) ? Infinity : failure?.blockedOperation?.return;
+    if (lastIndex === undefined) continue;
+    const window = new CounterexampleWindow(model as KeyModel, reader, share, failure?.blockedOperation);
     windows.set(label, window);
-    filling.set(label, { window, until, pendingInvocations: new Set() });
+    filling.set(label, { window, lastIndex, pendingInvocations: new Set() });
   }
   const pairing = new Pairing();
   const push = (op: Op): void => {
@@ -63,18 +65,18 @@ export async function checkWindows(
     if (invocation === undefined) return;
     const label = invocation.key ?? '';
     const key = filling.get(label);
-    if (key === undefined || invocation.index > key.until) return;
+    if (key === undefined || invocation.index > key.lastIndex) return;
     if (op === invocation) return void key.pendingInvocations.add(op);
     key.pendingInvocations.delete(invocation);
     // An operation that completes after the window ends gets an unknown outcome, because its result may depend on later
     // operations. A failed operation is still omitted.
     const outcome = reader.outcomeOf(invocation, op);
-    const output = outcome.kind === 'known' && op.index <= key.until ? outcome.output : undefined;
+    const output = outcome.kind === 'known' && op.index <= key.lastIndex ? outcome.output : undefined;
     if (outcome.kind !== 'none') key.window.add({ invocation, completion: op, output });
-    if (op.index >= key.until && key.pendingInvocations.size === 0) filling.delete(label);
+    if (op.index >= key.lastIndex && key.pendingInvocations.size === 0) filling.delete(label);
   };
   let isLate = false;
-  if (filling.size > 0) await reread(push, () => filling.size === 0 || (isLate = timeLeft() <= 0));
+  if (filling.size > 0) await rereadHistory(push, () => filling.size === 0 || (isLate = timeLeft() <= 0));
   for (const [label, { window, pendingInvocations }] of filling) {
     if (isLate) windows.delete(label);
     for (const invocation of pendingInvocations)
@@ -86,7 +88,9 @@ export async function checkWindows(
       operations.add(invocation, completion, output);
   const { partitions } = await checkInParallel(operations.recording, { ...options, timeout: timeLeft() });
   return {
-    decided: partitions.filter(({ label, verdict }) => verdict === 'invalid' || whole.has(label)),
+    decidedPartitions: partitions.filter(
+      ({ label, verdict }) => verdict === 'invalid' || fullyReadKeys.has(label),
+    ),
     operations,
   };
 }
@@ -101,7 +105,7 @@ export interface OnlineResult extends Omit<OnlineKeyVerdict, 'verdict'> {
 export async function checkOnline(
   model: Model,
   keys: readonly KeyProgress[],
-  { reread, timeLeft, modelOptions }: RecheckOptions,
+  { rereadHistory, timeLeft, modelOptions }: RecheckOptions,
 ): Promise<readonly OnlineResult[]> {
   const reader = new OperationReader(model, modelOptions?.nullReads);
   const checker = online(model);
@@ -126,7 +130,7 @@ export async function checkOnline(
     descriptions.set(violation.key, outcome.kind === 'none' ? `the failure of ${invocation.f}` : description);
   };
   let isLate = false;
-  await reread(push, () => undecided.size === 0 || (isLate = timeLeft() <= 0));
+  await rereadHistory(push, () => undecided.size === 0 || (isLate = timeLeft() <= 0));
   const verdicts = new Map(checker.verdict().keys.map((verdict) => [verdict.key, verdict]));
   return keys.map(({ label }) => {
     const found = verdicts.get(label) ?? { key: label, verdict: 'valid', explained: 0 };

@@ -22,11 +22,11 @@ export interface KeyProgress {
   operations: number;
   /** Operations of known outcome, and how many of them have been linearized. */
   completions: number;
-  explained: number;
-  elapsed: number;
+  explainedCount: number;
+  elapsedMs: number;
   algorithm: ChosenAlgorithm;
   /** Set if the linearization could not be extended; `blocked` is the operation that did not fit, if known. */
-  failure: { readonly blocked: TailOperation | undefined } | undefined;
+  failure: { readonly blockedOperation: TailOperation | undefined } | undefined;
   /** Set if a search ran out of time or memory. */
   reason: UnknownReason | undefined;
 }
@@ -70,15 +70,16 @@ export class Segments {
       this.#consumedIndices.has(invocation.index) &&
       outcome.kind !== 'unknown'
     )
-      this.#keyOf(invocation).failure ??= { blocked: undefined };
+      this.#keyOf(invocation).failure ??= { blockedOperation: undefined };
     if (outcome.kind === 'known') this.#add(invocation, outcome.output, op.index);
     else if (outcome.kind === 'unknown') this.#add(invocation, undefined, Infinity);
-    if (this.#addedCount >= this.#options.size) this.#check([...this.#pairing.open()], op.index);
+    if (this.#addedCount >= this.#options.size)
+      this.#check([...this.#pairing.pendingInvocations()], op.index);
   }
 
   /** Checks the last segment, in which open invocations have an unknown outcome. Call once. */
   finish(): readonly KeyProgress[] {
-    for (const invocation of this.#pairing.open()) this.#add(invocation, undefined, Infinity);
+    for (const invocation of this.#pairing.pendingInvocations()) this.#add(invocation, undefined, Infinity);
     this.#check([], Infinity);
     return [...this.#keys.values()];
   }
@@ -111,8 +112,8 @@ export class Segments {
       label,
       operations: 0,
       completions: 0,
-      explained: 0,
-      elapsed: 0,
+      explainedCount: 0,
+      elapsedMs: 0,
       algorithm: DEFAULT_ALGORITHM,
       failure: undefined,
       reason: undefined,
@@ -143,23 +144,23 @@ export class Segments {
     const share = Math.floor(size / this.#keys.size);
     // The factor 2 converts operations to op indices: each operation has an invocation and a completion.
     const expected = open.filter(({ index }) => now - index < 2 * MAX_PENDING_SEGMENTS * size);
-    const { result, blocked, consumed } = key.tail.advance(
+    const { result, blockedOperation, consumedOperations } = key.tail.advance(
       this.#model,
       open.flatMap((invocation) => this.#toPendingOperation(invocation, undefined, Infinity) ?? []),
       {
         oldestPendingIndex: expected.reduce((oldest, { index }) => Math.min(oldest, index), Infinity),
         extraOperations: Math.min(MAX_EXTRA_RETAINED_OPERATIONS, share >> 3),
-        unknowns: Math.max(MIN_RETAINED_UNKNOWNS, share),
+        maxUnknownOperations: Math.max(MIN_RETAINED_UNKNOWNS, share),
       },
       // Give each key at most half of the remaining time, so that one hard key cannot use it all.
       { ...options, timeout: timeLeft() / (this.#keys.size > 1 ? 2 : 1) },
     );
-    for (const { call } of consumed) this.#consumedIndices.add(call);
-    key.elapsed += result.elapsed;
+    for (const { call } of consumedOperations) this.#consumedIndices.add(call);
+    key.elapsedMs += result.elapsed;
     if (result.algorithm.name !== key.algorithm.name || key.algorithm === DEFAULT_ALGORITHM)
       key.algorithm = result.algorithm;
-    if (result.verdict === 'valid') key.explained = key.completions;
-    else if (result.verdict === 'invalid') key.failure = { blocked };
+    if (result.verdict === 'valid') key.explainedCount = key.completions;
+    else if (result.verdict === 'invalid') key.failure = { blockedOperation };
     else key.reason = result.reason;
   }
 }

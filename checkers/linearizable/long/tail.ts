@@ -27,7 +27,7 @@ export interface RetentionLimits {
   /** Number of operations to keep in addition to those that later operations are likely to reorder. */
   readonly extraOperations: number;
   /** Maximum number of unobserved operations of unknown outcome to keep. The newest are kept. */
-  readonly unknowns: number;
+  readonly maxUnknownOperations: number;
 }
 
 /** If no operation reveals the state, the prefix is discarded anyway once the tail is this long. */
@@ -46,16 +46,21 @@ export class HistoryTail {
   }
 
   /**
-   * Checks the tail together with the `open` operations, and discards a prefix if it is valid. Returns the result,
+   * Checks the tail together with `openOperations`, and discards a prefix if it is valid. Returns the result,
    * the operation that could not be linearized, and the open operations that the discarded prefix relies on.
    */
   advance(
     model: KeyModel,
-    open: readonly TailOperation[],
+    openOperations: readonly TailOperation[],
     retention: RetentionLimits,
     options: CheckOptions,
-  ): { result: CheckedPartition; blocked: TailOperation | undefined; consumed: readonly TailOperation[] } {
-    const operations = open.length === 0 ? this.#operations : this.#operations.concat(open);
+  ): {
+    result: CheckedPartition;
+    blockedOperation: TailOperation | undefined;
+    consumedOperations: readonly TailOperation[];
+  } {
+    const operations =
+      openOperations.length === 0 ? this.#operations : this.#operations.concat(openOperations);
     for (let i = 0; i < operations.length; i++) operations[i]!.id = i;
     const state = this.#state;
     const [result] = checkPartitions({ ...model, init: () => state }, [{ label: '', operations }], {
@@ -64,8 +69,8 @@ export class HistoryTail {
     }).partitions as [CheckedPartition];
     if (result.witness === undefined) {
       this.#operations = [];
-      const blocked = result.blocked === undefined ? undefined : operations[result.blocked];
-      return { result: withIndices(result, operations), blocked, consumed: [] };
+      const blockedOperation = result.blocked === undefined ? undefined : operations[result.blocked];
+      return { result: withIndices(result, operations), blockedOperation, consumedOperations: [] };
     }
     const order = result.witness.map((id) => operations[id]!);
     const length = prefixLength(model, order, retention);
@@ -76,8 +81,12 @@ export class HistoryTail {
       isDiscarded[id] = 1;
     }
     const rest = this.#operations.filter(({ id }) => isDiscarded[id] === 0);
-    this.#operations = withoutOldestUnknowns(rest, order.slice(length), retention.unknowns);
-    return { result, blocked: undefined, consumed: open.filter(({ id }) => isDiscarded[id] === 1) };
+    this.#operations = withoutOldestUnknowns(rest, order.slice(length), retention.maxUnknownOperations);
+    return {
+      result,
+      blockedOperation: undefined,
+      consumedOperations: openOperations.filter(({ id }) => isDiscarded[id] === 1),
+    };
   }
 }
 
@@ -89,15 +98,15 @@ export class HistoryTail {
 function prefixLength(
   model: KeyModel,
   order: readonly TailOperation[],
-  { oldestPendingIndex: horizon, extraOperations: margin }: RetentionLimits,
+  { oldestPendingIndex, extraOperations }: RetentionLimits,
 ): number {
   const anchor = order.findLast(({ input, output, return: end }) => {
-    const kind = end < horizon ? model.effect?.(input, output)?.kind : undefined;
+    const kind = end < oldestPendingIndex ? model.effect?.(input, output)?.kind : undefined;
     return kind === 'read' || kind === 'write' || kind === 'cas';
   });
-  const limit = anchor?.call ?? (order.length > MAX_TAIL_LENGTH ? horizon : -Infinity);
+  const limit = anchor?.call ?? (order.length > MAX_TAIL_LENGTH ? oldestPendingIndex : -Infinity);
   const first = order.findIndex(({ call, return: end }) => (end === Infinity ? call : end) >= limit);
-  let length = Math.max(0, (first < 0 ? order.length : first) - margin);
+  let length = Math.max(0, (first < 0 ? order.length : first) - extraOperations);
   while (length > 0 && order[length - 1]!.return === Infinity) length--;
   return length;
 }
@@ -105,13 +114,13 @@ function prefixLength(
 /** Dropping an operation of unknown outcome assumes that it never takes effect, which is always allowed. */
 function withoutOldestUnknowns(
   operations: TailOperation[],
-  ordered: readonly TailOperation[],
-  most: number,
+  orderedOperations: readonly TailOperation[],
+  maxCount: number,
 ): TailOperation[] {
-  let excess = -most;
+  let excess = -maxCount;
   for (const operation of operations) if (operation.return === Infinity) excess++;
   if (excess <= 0) return operations;
-  const used = new Set(ordered);
+  const used = new Set(orderedOperations);
   return operations.filter((one) => one.return !== Infinity || used.has(one) || excess-- <= 0);
 }
 

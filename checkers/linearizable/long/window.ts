@@ -61,14 +61,14 @@ export class CounterexampleWindow {
     this.#discardOldest(
       this.#knownOperations.findIndex(({ completion }) => completion!.index > start.invocation.index),
     );
-    const known = this.#knownOperations.flatMap((entry): WindowEntry[] => {
+    const knownEntries = this.#knownOperations.flatMap((entry): WindowEntry[] => {
       const kind = this.#effectOf(entry)?.kind;
       if (entry.invocation.index > start.completion!.index || kind === 'write') return [entry];
       return kind === 'read' || kind === 'reject' ? [] : [{ ...entry, output: undefined }];
     });
     return [
       ...(this.#lastDiscardedWrite ? [this.#lastDiscardedWrite] : []),
-      ...known,
+      ...knownEntries,
       ...this.#unknownOperations,
     ];
   }

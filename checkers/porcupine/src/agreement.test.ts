@@ -29,7 +29,7 @@ function settings(seed: number): SimulationSettings {
     clients: 2 + (seed % 6),
     keys: 1,
     weights: OPERATION_MIXES[seed % 3]!,
-    unknown: [0, 0.05, 0.15][(seed >> 2) % 3]!,
+    unknownOutcomeShare: [0, 0.05, 0.15][(seed >> 2) % 3]!,
     ...(seed % 5 === 0 && { values: 4 }),
   };
 }
@@ -37,15 +37,15 @@ function settings(seed: number): SimulationSettings {
 type VerdictsByAlgorithm = Readonly<Record<'auto' | 'zones' | 'jit' | 'general' | 'online', Verdict>>;
 
 function verdictsOf(history: readonly KvOperation[]): VerdictsByAlgorithm {
-  const by = (algorithm: 'auto' | 'zones' | 'jit' | 'general'): Verdict =>
+  const verdictBy = (algorithm: 'auto' | 'zones' | 'jit' | 'general'): Verdict =>
     checkOperations(kv(), history, { algorithm, timeout: algorithm === 'general' ? 300 : 20_000 }).verdict;
   const checker = online(kv());
   for (const event of eventsOf(history)) checker.push(event);
   return {
-    auto: by('auto'),
-    zones: by('zones'),
-    jit: by('jit'),
-    general: by('general'),
+    auto: verdictBy('auto'),
+    zones: verdictBy('zones'),
+    jit: verdictBy('jit'),
+    general: verdictBy('general'),
     online: checker.verdict().verdict,
   };
 }
@@ -57,13 +57,15 @@ describe.each(['none', ...MUTATION_NAMES] as const)('mutation: %s', (change) => 
     for (let seed = 1; seed <= SEEDS; seed++) {
       const valid = simulate(settings(seed));
       const history = change === 'none' ? valid : mutate(valid, change, new Random(seed));
-      const given = verdictsOf(history);
-      verdicts[given.auto]++;
-      if (change === 'none') expect(given.auto, `seed ${seed}`).toBe('valid');
+      const verdictByAlgorithm = verdictsOf(history);
+      verdicts[verdictByAlgorithm.auto]++;
+      if (change === 'none') expect(verdictByAlgorithm.auto, `seed ${seed}`).toBe('valid');
       for (const name of Object.keys(decided) as (keyof VerdictsByAlgorithm)[]) {
-        if (given[name] === 'unknown') continue;
+        if (verdictByAlgorithm[name] === 'unknown') continue;
         decided[name]++;
-        expect(given[name], `seed ${seed}: ${JSON.stringify(given)}`).toBe(given.auto);
+        expect(verdictByAlgorithm[name], `seed ${seed}: ${JSON.stringify(verdictByAlgorithm)}`).toBe(
+          verdictByAlgorithm.auto,
+        );
       }
     }
     // Require each algorithm to decide enough histories, or the comparison would prove nothing.

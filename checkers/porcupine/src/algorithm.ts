@@ -5,7 +5,7 @@
 import type { Budget } from './budget.ts';
 import type { PartitionOperations, Model } from './model.ts';
 import type { Columns } from './rows.ts';
-import type { History, Undecided } from './zones/history.ts';
+import type { History, UndecidedResult } from './zones/history.ts';
 
 export type AlgorithmResult =
   /**
@@ -14,12 +14,12 @@ export type AlgorithmResult =
   | {
       readonly kind: 'valid';
       readonly witness: readonly number[];
-      readonly course?: RowLinearization | undefined;
+      readonly rowLinearization?: RowLinearization | undefined;
     }
   /** `suspects`: ids of a few operations that are probably enough to show the violation. */
   | { readonly kind: 'invalid'; readonly suspects?: readonly number[] }
   /** The algorithm does not apply or could not decide, so another algorithm must be tried. */
-  | Undecided;
+  | UndecidedResult;
 
 /**
  * A linearization whose ids are computed on demand. This is a class because an own getter would give each object its
@@ -30,9 +30,9 @@ export class LazyLinearization {
   readonly rowLinearization: RowLinearization | undefined;
   readonly #ids: () => readonly number[];
 
-  constructor(ids: () => readonly number[], course: RowLinearization | undefined) {
+  constructor(ids: () => readonly number[], rowLinearization: RowLinearization | undefined) {
     this.#ids = ids;
-    this.rowLinearization = course;
+    this.rowLinearization = rowLinearization;
   }
 
   get witness(): readonly number[] {
@@ -45,7 +45,7 @@ export interface RowLinearization {
   readonly order: Int32Array;
   readonly columns: Columns;
   /** The number that identifies the initial state in the table. */
-  readonly initial: number;
+  readonly initialState: number;
 }
 
 export interface Algorithm {
@@ -57,7 +57,7 @@ export interface Algorithm {
 
 export interface Progress {
   /** The length, in completions, of the history prefix that is known to be linearizable. */
-  readonly explained: number;
+  readonly explainedCount: number;
   /**
    * True if the prefix is known to become non-linearizable with the next completion. Otherwise that completion was not
    * examined.
@@ -66,20 +66,20 @@ export interface Progress {
   /** Ids of a few operations that prove that the next completion cannot be linearized, if such a proof is known. */
   readonly suspects?: readonly number[];
   /** Operation ids, in linearization order, of the history prefix that is known to be linearizable. */
-  readonly longest: readonly number[];
+  readonly longestLinearization: readonly number[];
   /** Maps the id of an operation of unknown outcome to how often that operation or an equivalent one was tried. */
-  readonly tries?: ReadonlyMap<number, number>;
+  readonly attemptCounts?: ReadonlyMap<number, number>;
 }
 
 /**
- * Creates an algorithm. `given.operations` may be collected lazily, so access it only if needed. `read` returns the
+ * Creates an algorithm. `givenOperations.operations` may be collected lazily, so access it only if needed. `read` returns the
  * operations in numeric form, if they were recorded as rows along with other partitions.
  */
 export type MakeAlgorithm = <S, I, O>(
   model: Model<S, I, O>,
-  given: PartitionOperations<I, O>,
+  givenOperations: PartitionOperations<I, O>,
   budget: Budget,
   read?: () => HistoryOrUndecided<S, I, O>,
 ) => Algorithm;
 
-export type HistoryOrUndecided<S, I, O> = History<S, I, O> | Undecided;
+export type HistoryOrUndecided<S, I, O> = History<S, I, O> | UndecidedResult;

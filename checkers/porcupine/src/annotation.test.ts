@@ -24,8 +24,8 @@ describe('annotations', () => {
     ['never ends', { process: 0, start: 0, end: Infinity, description: 'x' }],
     ['has no description', { process: 0, start: 0, description: '' }],
   ])('a timeline annotation that %s is rejected', (_, malformed) => {
-    const good = { process: 0, start: 0, description: 'x' };
-    expect(() => check([good, malformed])).toThrow(MalformedAnnotation);
-    expect(() => check([good, malformed])).toThrow('annotation 1 ');
+    const validAnnotation = { process: 0, start: 0, description: 'x' };
+    expect(() => check([validAnnotation, malformed])).toThrow(MalformedAnnotation);
+    expect(() => check([validAnnotation, malformed])).toThrow('annotation 1 ');
   });
 });

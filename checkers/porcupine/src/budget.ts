@@ -4,7 +4,7 @@
  */
 import type { CheckOptions, UnknownReason } from './result.ts';
 
-const DEFAULT_MEMORY = 2 ** 30;
+const DEFAULT_MEMORY_BYTES = 2 ** 30;
 /** Reading the clock costs more than a search step. */
 const TICKS_PER_CLOCK_READ = 512;
 
@@ -93,9 +93,9 @@ export class Budget {
 
   /** Throws `OutOfBudget` if `bytes`, the current or upcoming memory use of a partition's search, exceeds the limit. */
   checkMemory(bytes: number): void {
-    const most = this.#options.memory ?? DEFAULT_MEMORY;
-    if (bytes > most) {
-      throw new OutOfBudget('memory', `the search needs more than ${Math.round(most / 2 ** 20)} MiB`);
+    const maxBytes = this.#options.memory ?? DEFAULT_MEMORY_BYTES;
+    if (bytes > maxBytes) {
+      throw new OutOfBudget('memory', `the search needs more than ${Math.round(maxBytes / 2 ** 20)} MiB`);
     }
   }
 }

@@ -2,7 +2,7 @@ import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { sortByTime } from './by-time.ts';
 
-describe('sorted by time', () => {
+describe('sorting operations by time', () => {
   test('sorting by time keeps the order of equal times', () => {
     const times = fc.oneof(
       fc.array(fc.integer({ min: 0, max: 20 })),
@@ -11,11 +11,11 @@ describe('sorted by time', () => {
       fc.array(fc.constantFrom(1, 2, Infinity, -Infinity)),
     );
     fc.assert(
-      fc.property(times, (drawn) => {
-        const items = Int32Array.from(drawn.keys());
-        sortByTime(items, Float64Array.from(drawn));
-        const expected = [...drawn.keys()].sort((a, b) =>
-          drawn[a]! < drawn[b]! ? -1 : drawn[a]! > drawn[b]! ? 1 : 0,
+      fc.property(times, (drawnTimes) => {
+        const items = Int32Array.from(drawnTimes.keys());
+        sortByTime(items, Float64Array.from(drawnTimes));
+        const expected = [...drawnTimes.keys()].sort((a, b) =>
+          drawnTimes[a]! < drawnTimes[b]! ? -1 : drawnTimes[a]! > drawnTimes[b]! ? 1 : 0,
         );
         expect([...items]).toEqual(expected);
       }),

@@ -30,12 +30,12 @@ export function checkPartition<S, I, O>(
   const decision = new FirstToDecide(choose(options.algorithm), model, part, budget, read);
   // Avoid `{ ...about, ...more }`: each object would get its own hidden class, and there may be a million objects.
   const result = (
-    more: Omit<CheckedPartition, 'label' | 'operations' | 'algorithm' | 'elapsed'>,
+    resultFields: Omit<CheckedPartition, 'label' | 'operations' | 'algorithm' | 'elapsed'>,
   ): CheckedPartition => {
-    const { name, why } = decision.chosen;
+    const { name, why } = decision.chosenAlgorithm;
     const elapsed = performance.now() - start;
-    const about = { label: part.label, operations: part.length, algorithm: { name, why }, elapsed };
-    return Object.assign(about, more);
+    const commonFields = { label: part.label, operations: part.length, algorithm: { name, why }, elapsed };
+    return Object.assign(commonFields, resultFields);
   };
   try {
     budget.checkLimits();
@@ -44,9 +44,9 @@ export function checkPartition<S, I, O>(
     const answer = decision.run();
     switch (answer.kind) {
       case 'valid': {
-        const wrong = whyNotLinearization(model, part, answer, options);
-        if (wrong !== undefined)
-          return result(internalErrorResult(model, part, invalidWitnessMessage(wrong)));
+        const problem = whyNotLinearization(model, part, answer, options);
+        if (problem !== undefined)
+          return result(internalErrorResult(model, part, invalidWitnessMessage(problem)));
         return result(options.witness ? { verdict: 'valid', witness: answer.witness } : VALID);
       }
       case 'invalid': {
@@ -63,7 +63,7 @@ export function checkPartition<S, I, O>(
       budget.disableLimits();
       const progress = decision.progress();
       const reason = buildUnknownReason(error.kind, error.message, model, part, progress);
-      return result({ verdict: 'unknown', reason, longest: progress.longest });
+      return result({ verdict: 'unknown', reason, longest: progress.longestLinearization });
     }
     const message = error instanceof Error ? (error.stack ?? error.message) : String(error);
     return result(internalErrorResult(model, part, message));
@@ -82,13 +82,14 @@ function whyNotLinearization<S, I, O>(
   answer: Extract<AlgorithmResult, { kind: 'valid' }>,
   options: CheckOptions,
 ): string | undefined {
-  if (!answer.course || options.witness) return verifyWitness(model, part.operations, answer.witness);
-  const { order, columns, initial } = answer.course;
-  const fault = verifyRowLinearization(columns, initial, order);
+  if (!answer.rowLinearization || options.witness)
+    return verifyWitness(model, part.operations, answer.witness);
+  const { order, columns, initialState } = answer.rowLinearization;
+  const fault = verifyRowLinearization(columns, initialState, order);
   return fault && verificationErrors[fault.kind](part.operations[fault.operation]?.id ?? fault.operation);
 }
 
-const NO_PROGRESS: Progress = { explained: 0, longest: [] };
+const NO_PROGRESS: Progress = { explainedCount: 0, longestLinearization: [] };
 
 /** Builds an `unknown` result with no progress, because partial results cannot be trusted after an internal error. */
 function internalErrorResult<S, I, O>(
@@ -99,8 +100,8 @@ function internalErrorResult<S, I, O>(
   return { verdict: 'unknown', reason: buildUnknownReason('internal', message, model, part, NO_PROGRESS) };
 }
 
-function invalidWitnessMessage(wrong: string): string {
-  return `the linearization that was found is invalid: ${wrong}`;
+function invalidWitnessMessage(problem: string): string {
+  return `the linearization that was found is invalid: ${problem}`;
 }
 
 /** Adds details to an `invalid` verdict. The verdict holds even if there is no time to compute the details. */
@@ -115,19 +116,19 @@ function whyInvalid<S, I, O>(
   let progress = NO_PROGRESS;
   try {
     progress = decision.progress();
-    const choices = algorithmsForSubhistory(decision.chosen);
+    const choices = algorithmsForSubhistory(decision.chosenAlgorithm);
     const decide = (prefix: readonly Operation<I, O>[]): AlgorithmResult =>
       new FirstToDecide(choices, model, { operations: prefix }, budget).run();
     const violation = firstViolation(model, operations, progress, suspects, decide, budget);
     return {
       verdict: 'invalid',
-      longest: violation.longest,
-      blocked: violation.blocked.id,
+      longest: violation.longestLinearization,
+      blocked: violation.blockedOperation.id,
       ...(options.counterexample && { counterexample: buildCounterexample(model, violation, budget) }),
     };
   } catch (error) {
     if (!(error instanceof OutOfBudget)) throw error;
-    return { verdict: 'invalid', longest: progress.longest };
+    return { verdict: 'invalid', longest: progress.longestLinearization };
   }
 }
 
@@ -136,8 +137,14 @@ function buildUnknownReason<S, I, O>(
   message: string,
   model: Model<S, I, O>,
   { operations }: LazyPartition<I, O>,
-  { explained, tries }: Progress,
+  { explainedCount, attemptCounts }: Progress,
 ): UnknownReason {
   const completions = operations.reduce((count, operation) => count + (isUnknown(operation) ? 0 : 1), 0);
-  return { kind, message, explained, completions, costly: costliestOperations(model, operations, tries) };
+  return {
+    kind,
+    message,
+    explained: explainedCount,
+    completions,
+    costly: costliestOperations(model, operations, attemptCounts),
+  };
 }

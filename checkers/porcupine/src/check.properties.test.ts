@@ -153,9 +153,9 @@ function expectBruteForceAgrees<S, I, O>(model: Model<S, I, O>, history: Operati
 function violationHolds<S, I, O>(
   model: Model<S, I, O>,
   history: Operation<I, O>[],
-  checked: CheckedPartition,
+  checkedPartition: CheckedPartition,
 ): void {
-  const blocked = history.find(({ id }) => id === checked.blocked)!;
+  const blocked = history.find(({ id }) => id === checkedPartition.blocked)!;
   const until = (explained: (end: number) => boolean): Operation<I, O>[] =>
     history
       .filter(({ call }) => call <= blocked.return)
@@ -175,14 +175,14 @@ function violationHolds<S, I, O>(
     ),
   ).toBe(false);
 
-  const { operations, confirmed } = checked.counterexample!;
+  const { operations, confirmed } = checkedPartition.counterexample!;
   expect(confirmed).toBe(true);
-  const kept = operations.flatMap(({ id, outcome }): Operation<I, O>[] => {
+  const keptOperations = operations.flatMap(({ id, outcome }): Operation<I, O>[] => {
     const operation = history.find((other) => other.id === id)!;
     return outcome === 'known' ? [operation] : [{ ...operation, output: undefined, return: Infinity }];
   });
-  expect(isLinearizable(model, kept)).toBe(false);
-  expect(whyNotMinimal(model, history, checked)).toBeUndefined();
+  expect(isLinearizable(model, keptOperations)).toBe(false);
+  expect(whyNotMinimal(model, history, checkedPartition)).toBeUndefined();
 }
 
 describe('random histories', () => {
@@ -226,7 +226,7 @@ describe('histories of a correct store, with one answer changed', () => {
     operations: fc.integer({ min: 2, max: 7 }),
     clients: fc.integer({ min: 1, max: 5 }),
     values: fc.integer({ min: 1, max: 3 }),
-    unknown: fc.constantFrom(0, 0.2, 0.5),
+    unknownOutcomeShare: fc.constantFrom(0, 0.2, 0.5),
     appends: fc.boolean(),
   });
 

@@ -13,7 +13,7 @@ import { useSteppingClock } from './testing/stepping-clock.ts';
 type Row = readonly [name: string, verdict: Verdict, drawing: string];
 
 const REGISTER_CASES: readonly Row[] = [
-  ['nothing happened', 'valid', ''],
+  ['no operations', 'valid', ''],
   ['initial read', 'valid', 'read → nil |--|'],
   ['read of what was never written', 'invalid', 'read → 1 |--|'],
   [
@@ -54,7 +54,7 @@ const REGISTER_CASES: readonly Row[] = [
      read → 1                   |--|`,
   ],
   [
-    'an unknown write takes effect never',
+    'an unknown write never takes effect',
     'valid',
     `write 1 → ?  |---
      read → nil        |--|`,
@@ -77,7 +77,7 @@ const REGISTER_CASES: readonly Row[] = [
      read → 1                   |--|`,
   ],
   [
-    'an unknown write is no excuse for what came before its call',
+    'an unknown write cannot explain a result from before its call',
     'invalid',
     `read → 1     |--|
      write 1 → ?      |---`,
@@ -185,13 +185,16 @@ describe.each([
   ['register', register(), REGISTER_CASES],
   ['kv', kv(), KV_CASES],
 ])('%s', (_, model, rows) => {
-  test.each(rows)('the history with %s gets the verdict %s', (_name, verdict, drawing) => {
-    const result = checkOperations(model as Model, timeline(drawing), {
-      witness: true,
-      counterexample: true,
-    });
-    expect(result.verdict, drawing).toBe(verdict);
-  });
+  test.each(rows)(
+    'the linearizability checker gives the history "%s" the verdict %s',
+    (_name, verdict, drawing) => {
+      const result = checkOperations(model as Model, timeline(drawing), {
+        witness: true,
+        counterexample: true,
+      });
+      expect(result.verdict, drawing).toBe(verdict);
+    },
+  );
 });
 
 test('the linearizability checker checks keys independently, and gives each its own verdict', () => {
@@ -281,14 +284,14 @@ describe('an exhausted budget gives unknown, with the partial result', () => {
   });
 
   test('the linearizability checker gives unknown if the model throws', () => {
-    const broken: Model<number, string, string> = {
+    const brokenModel: Model<number, string, string> = {
       name: 'broken',
       init: () => 0,
       step: () => {
         throw new Error('step is broken');
       },
     };
-    const { verdict, partitions } = checkOperations(broken, [
+    const { verdict, partitions } = checkOperations(brokenModel, [
       { id: 0, process: 0, input: 'a', output: 'b', call: 0, return: 1 },
     ]);
     expect(verdict).toBe('unknown');
@@ -298,14 +301,14 @@ describe('an exhausted budget gives unknown, with the partial result', () => {
     });
   });
 
-  test('a model whose hints contradict its step function is detected', () => {
-    const lying: Model = {
+  test('the linearizability checker detects a model whose hints contradict its step function', () => {
+    const lyingModel: Model = {
       name: 'lying',
       init: () => 0,
       step: (_state, input) => (input === 'bad' ? ILLEGAL : 0),
       effect: () => ({ kind: 'noop' }),
     };
-    const { partitions } = checkOperations(lying, [
+    const { partitions } = checkOperations(lyingModel, [
       { id: 0, process: 0, input: 'bad', output: 'b', call: 0, return: 1 },
     ]);
     expect(partitions[0]!.verdict).toBe('unknown');
@@ -438,7 +441,8 @@ test('a cas with an unknown outcome may never have happened, even if the model d
   const lock: Model<number, 'lock' | 'unlock', object> = {
     name: 'lock',
     init: () => 0,
-    step: (held, input) => (input === 'lock' ? (held === 0 ? 1 : ILLEGAL) : held === 1 ? 0 : ILLEGAL),
+    step: (lockState, input) =>
+      input === 'lock' ? (lockState === 0 ? 1 : ILLEGAL) : lockState === 1 ? 0 : ILLEGAL,
     effect: (input) => (input === 'lock' ? { kind: 'cas', from: 0, to: 1 } : { kind: 'cas', from: 1, to: 0 }),
   };
   const done = (
@@ -457,8 +461,8 @@ test('a cas with an unknown outcome may never have happened, even if the model d
   for (const algorithm of ['auto', 'jit', 'general'] as const) {
     expect(checkOperations(lock, history, { algorithm }).verdict).toBe('valid');
     // The first lock can be released at most once, whether or not it took effect.
-    const more = [...history, done(4, 'unlock'), done(5, 'unlock'), done(6, 'unlock')];
-    expect(checkOperations(lock, more, { algorithm }).verdict).toBe('invalid');
+    const longerHistory = [...history, done(4, 'unlock'), done(5, 'unlock'), done(6, 'unlock')];
+    expect(checkOperations(lock, longerHistory, { algorithm }).verdict).toBe('invalid');
   }
 });
 
@@ -525,7 +529,7 @@ test('a history partition that is too hard to decide does not block the verdicts
       { label: 'easy', operations: history.filter(({ id }) => id >= 100) },
     ],
   };
-  const easy = [...Array(100).keys()].map((id) => ({
+  const easyOperations = [...Array(100).keys()].map((id) => ({
     id: 100 + id,
     process: id,
     input: id,
@@ -533,17 +537,20 @@ test('a history partition that is too hard to decide does not block the verdicts
     call: 2 * id,
     return: 2 * id + 1,
   }));
-  const heard: CheckProgress[] = [];
-  const options = { timeout: 300, onProgress: (progress: CheckProgress): number => heard.push(progress) };
-  const { verdict, partitions } = checkOperations(twoKeys, [...hardHistory, ...easy], options);
+  const checkProgresses: CheckProgress[] = [];
+  const options = {
+    timeout: 300,
+    onProgress: (progress: CheckProgress): number => checkProgresses.push(progress),
+  };
+  const { verdict, partitions } = checkOperations(twoKeys, [...hardHistory, ...easyOperations], options);
   expect(verdict).toBe('unknown');
-  expect(partitions.map(({ label, verdict: of }) => [label, of])).toEqual([
+  expect(partitions.map(({ label, verdict: keyVerdict }) => [label, keyVerdict])).toEqual([
     ['hopeless', 'unknown'],
     ['easy', 'valid'],
   ]);
   // The undecided partition does not count as decided, but progress reports name it while it is searched.
-  expect(Math.max(...heard.map(({ decided }) => decided))).toBe(1);
-  expect(heard.map(({ label }) => label)).toContain('hopeless');
+  expect(Math.max(...checkProgresses.map(({ decided }) => decided))).toBe(1);
+  expect(checkProgresses.map(({ label }) => label)).toContain('hopeless');
 });
 
 test('an undecided history partition is not retried once another partition has made the history invalid', () => {
@@ -563,28 +570,28 @@ test('an undecided history partition is not retried once another partition has m
     call: 100 + 2 * id,
     return: 101 + 2 * id,
   }));
-  const heard: string[] = [];
+  const reportedLabels: string[] = [];
   const { verdict, partitions } = checkOperations(twoKeys, [...hardHistory, ...broken], {
     timeout: 1000,
     exhaustive: false,
-    onProgress: ({ label }) => heard.push(label),
+    onProgress: ({ label }) => reportedLabels.push(label),
   });
   expect(verdict).toBe('invalid');
-  expect(partitions.map(({ label, verdict: of }) => [label, of])).toEqual([
+  expect(partitions.map(({ label, verdict: keyVerdict }) => [label, keyVerdict])).toEqual([
     ['hopeless', 'unknown'],
     ['broken', 'invalid'],
   ]);
-  expect(heard.at(-1)).toBe('broken');
+  expect(reportedLabels.at(-1)).toBe('broken');
 });
 
 test('the zones algorithm for linearizability gives up at the first operation that it does not support', () => {
-  const plain = set();
-  let asked = 0;
-  const model: typeof plain = {
-    ...plain,
+  const baseModel = set();
+  let callCount = 0;
+  const model: typeof baseModel = {
+    ...baseModel,
     effect: (input, output) => {
-      asked++;
-      return plain.effect!(input, output);
+      callCount++;
+      return baseModel.effect!(input, output);
     },
   };
   const elements = [...Array(50).keys()];
@@ -599,17 +606,17 @@ test('the zones algorithm for linearizability gives up at the first operation th
   }));
   const { verdict, partitions } = checkOperations(model, history);
   expect([verdict, partitions[0]!.algorithm.name]).toEqual(['valid', 'distinct']);
-  expect(asked).toBe(1);
+  expect(callCount).toBe(1);
 });
 
 test('the linearizability checker reports progress while it searches and after each round', () => {
-  const easy = Array.from({ length: 3 }, (_, i) => ({
+  const easyPartitions = Array.from({ length: 3 }, (_, i) => ({
     label: `easy ${i}`,
     operations: [
       { id: i, process: 0, input: { f: 'write', value: i } as const, output: {}, call: 0, return: 1 },
     ],
   }));
-  const heard: CheckProgress[] = [];
-  checkPartitions(register(), easy, { onProgress: (progress) => heard.push(progress) });
-  expect(heard.at(-1)).toEqual({ decided: 3, partitions: 3, label: 'easy 2' });
+  const checkProgresses: CheckProgress[] = [];
+  checkPartitions(register(), easyPartitions, { onProgress: (progress) => checkProgresses.push(progress) });
+  expect(checkProgresses.at(-1)).toEqual({ decided: 3, partitions: 3, label: 'easy 2' });
 });

@@ -81,7 +81,7 @@ function check<S, I, O>(
   const bytes =
     (ROW_BYTES + STATE_BYTES) * operations.length + BYTES_PER_OPERATION * largestPartitionSize(partitions);
   return withScratch(bytes, (scratch) => {
-    const read: ReadRows<S, I, O> = (isAsked, budget) => {
+    const read: RowTableReader<S, I, O> = (isAsked, budget) => {
       const rows = firstPass(model, history, isAsked, budget, scratch);
       scratch.retainAll();
       return rows;
@@ -91,14 +91,14 @@ function check<S, I, O>(
 }
 
 function largestPartitionSize(partitions: readonly LazyPartition<unknown, unknown>[]): number {
-  return partitions.reduce((most, { length }) => Math.max(most, length), 0);
+  return partitions.reduce((max, { length }) => Math.max(max, length), 0);
 }
 
 /**
  * Returns the numeric operation tables (`rows.ts`) of some partitions, if there was time to build them. `isAsked` is
  * true if an algorithm needs the tables.
  */
-type ReadRows<S, I, O> = (
+type RowTableReader<S, I, O> = (
   isAsked: boolean,
   budget: Budget,
 ) => readonly (Rows<S, I, O> | undefined)[] | undefined;
@@ -109,7 +109,7 @@ function checkWithScratch<S, I, O>(
   scratch: Scratch,
   model: Model<S, I, O>,
   partitions: readonly LazyPartition<I, O>[],
-  read: ReadRows<S, I, O>,
+  read: RowTableReader<S, I, O>,
   options: CheckOptions,
   start: number,
   replay?: Replay<S, I, O>,
@@ -120,11 +120,11 @@ function checkWithScratch<S, I, O>(
   validateAnnotations(annotations);
   const isAsked = choose(options.algorithm).some((choice) => choice.usesRows);
   const rows = read(isAsked, budget);
-  const late = new Scratch(0);
+  const lateScratch = new Scratch(0);
   const rowsOfPart = (i: number): Rows<S, I, O> | undefined => {
     if (rows === undefined || rows[i] !== undefined) return rows?.[i];
-    late.begin();
-    return rowsOf(model, partitions[i]!.readUncached(), late);
+    lateScratch.begin();
+    return rowsOf(model, partitions[i]!.readUncached(), lateScratch);
   };
   const results = new Array<CheckedPartition | undefined>(partitions.length);
   const open: number[] = [];
@@ -133,7 +133,7 @@ function checkWithScratch<S, I, O>(
     else
       results[i] = { label, operations: length, algorithm: REPLAY_ALGORITHM, elapsed: 0, verdict: 'valid' };
   });
-  progress.decided = partitions.length - open.length;
+  progress.decidedCount = partitions.length - open.length;
   const bySize = open.sort((a, b) => partitions[a]!.length - partitions[b]!.length);
   decideInTimeSlices(bySize, budget, (i, share) => {
     const part = partitions[i]!;
@@ -142,7 +142,7 @@ function checkWithScratch<S, I, O>(
     // Keep an `invalid` verdict, even if a retry of the partition runs out of time before finding the violation again.
     if (results[i]?.verdict !== 'invalid' || result.verdict === 'invalid') results[i] = result;
     if (hasTimedOut(result, options) && share.isOver) return 'late';
-    progress.decided++;
+    progress.decidedCount++;
     return options.exhaustive === false && result.verdict === 'invalid' ? 'enough' : 'decided';
   });
   progress.report();

@@ -12,7 +12,7 @@ const staleReadHistory = timeline<RegisterInput, RegisterOutput>(`write 1   |--|
                                                        read → 2            |--|
                                                        read → 1                 |--|`);
 
-describe('the algorithm', () => {
+describe('the choice of linearizability algorithm', () => {
   test('a linearizability result names the algorithm that was chosen, and the reason', () => {
     const { partitions } = checkOperations(register(), staleReadHistory);
     expect(partitions[0]!.algorithm).toEqual({ name: 'zones', why: 'all written values are distinct' });
@@ -48,7 +48,7 @@ describe('the algorithm', () => {
     ];
     const decision = new FirstToDecide(choices, register(), { operations: staleReadHistory }, new Budget({}));
     expect(decision.run().kind).toBe('invalid');
-    expect(decision.chosen).toMatchObject({
+    expect(decision.chosenAlgorithm).toMatchObject({
       name: 'jit',
       why: 'zones: values repeat; requested explicitly',
     });
@@ -64,9 +64,9 @@ describe('the algorithm', () => {
   });
 });
 
-function undecidingAlgorithm(why: string): ReturnType<typeof choose>[number]['make'] {
+function undecidingAlgorithm(reason: string): ReturnType<typeof choose>[number]['make'] {
   return () => ({
-    run: () => ({ kind: 'undecided', why }),
-    progress: () => ({ explained: 0, longest: [] }),
+    run: () => ({ kind: 'undecided', why: reason }),
+    progress: () => ({ explainedCount: 0, longestLinearization: [] }),
   });
 }

@@ -21,23 +21,28 @@ export interface AlgorithmChoice extends ChosenAlgorithm {
 
 interface Row extends AlgorithmChoice {
   /** True if `auto` tries the algorithm. */
-  readonly auto: boolean;
+  readonly isTriedByAuto: boolean;
 }
 
 /** Specialized algorithms, which report when they cannot decide a history, come before `jit`. */
 const ALGORITHMS: readonly Row[] = [
-  { name: 'zones', make: zones, auto: true, usesRows: true, why: 'all written values are distinct' },
-  { name: 'distinct', make: distinct, auto: true, why: 'all elements are distinct' },
-  { name: 'jit', make: jit, auto: true, why: 'applies to every history' },
-  { name: 'general', make: general, auto: false, why: 'applies to every history' },
+  { name: 'zones', make: zones, isTriedByAuto: true, usesRows: true, why: 'all written values are distinct' },
+  { name: 'distinct', make: distinct, isTriedByAuto: true, why: 'all elements are distinct' },
+  { name: 'jit', make: jit, isTriedByAuto: true, why: 'applies to every history' },
+  { name: 'general', make: general, isTriedByAuto: false, why: 'applies to every history' },
 ];
 
 /** Returns the algorithms to try, in order. */
-export function choose(asked: AlgorithmName | 'auto' = 'auto'): readonly AlgorithmChoice[] {
-  if (asked === 'auto') return ALGORITHMS.filter(({ auto }) => auto);
-  const why = 'requested explicitly';
-  const found = ALGORITHMS.filter(({ name }) => name === asked).map((row) => ({ ...row, why }));
-  return found.length > 0 ? found : [{ name: asked, make: missingAlgorithm(asked), why }];
+export function choose(requestedAlgorithm: AlgorithmName | 'auto' = 'auto'): readonly AlgorithmChoice[] {
+  if (requestedAlgorithm === 'auto') return ALGORITHMS.filter(({ isTriedByAuto }) => isTriedByAuto);
+  const reason = 'requested explicitly';
+  const found = ALGORITHMS.filter(({ name }) => name === requestedAlgorithm).map((row) => ({
+    ...row,
+    why: reason,
+  }));
+  return found.length > 0
+    ? found
+    : [{ name: requestedAlgorithm, make: missingAlgorithm(requestedAlgorithm), why: reason }];
 }
 
 /** Returns the algorithms for a sub-history: the same algorithm, then `jit` in case the first does not apply. */
@@ -48,6 +53,6 @@ export function algorithmsForSubhistory({ name, make, why }: AlgorithmChoice): r
 function missingAlgorithm(name: string): MakeAlgorithm {
   return () => ({
     run: () => ({ kind: 'undecided', why: `there is no algorithm '${name}'` }),
-    progress: () => ({ explained: 0, longest: [] }),
+    progress: () => ({ explainedCount: 0, longestLinearization: [] }),
   });
 }

@@ -18,30 +18,35 @@ export interface HelperOperations<I, O> {
 export function helperOperationsFor<I, O>(
   { kind, event }: Collection<I, O>,
   operations: readonly Operation<I, O>[],
-  kept: ReadonlySet<number>,
+  keptIds: ReadonlySet<number>,
 ): HelperOperations<I, O> | undefined {
-  const named = new Map<ElementKey, number>();
+  const countByElement = new Map<ElementKey, number>();
   let wholes = 0;
   let isPlain = true;
   for (const { id, input, output } of operations) {
-    const what = event(input, output);
-    if (what === undefined) return undefined;
-    if (!kept.has(id)) continue;
-    if (what.kind === 'whole') wholes++;
-    else if (what.kind === 'present' || what.kind === 'absent') isPlain = false;
-    const elements = what.kind === 'whole' ? what.elements : 'element' in what ? [what.element] : [];
-    const isSeen = what.kind === 'whole' ? 1 : 0;
-    for (const element of elements) named.set(element, (named.get(element) ?? 0) + isSeen);
+    const operationEvent = event(input, output);
+    if (operationEvent === undefined) return undefined;
+    if (!keptIds.has(id)) continue;
+    if (operationEvent.kind === 'whole') wholes++;
+    else if (operationEvent.kind === 'present' || operationEvent.kind === 'absent') isPlain = false;
+    const elements =
+      operationEvent.kind === 'whole'
+        ? operationEvent.elements
+        : 'element' in operationEvent
+          ? [operationEvent.element]
+          : [];
+    const isSeen = operationEvent.kind === 'whole' ? 1 : 0;
+    for (const element of elements) countByElement.set(element, (countByElement.get(element) ?? 0) + isSeen);
   }
-  const given = new Set<number>();
-  const some = operations.filter(({ id, input, output }) => {
-    const what = event(input, output)!;
-    if (kept.has(id) || !('element' in what)) return true;
-    const seen = named.get(what.element);
+  const givenIds = new Set<number>();
+  const candidates = operations.filter(({ id, input, output }) => {
+    const operationEvent = event(input, output)!;
+    if (keptIds.has(id) || !('element' in operationEvent)) return true;
+    const seen = countByElement.get(operationEvent.element);
     if (seen === undefined) return false;
-    if (kind !== 'set' || !isPlain || what.kind !== 'insert') return true;
-    if (seen === wholes) given.add(id);
+    if (kind !== 'set' || !isPlain || operationEvent.kind !== 'insert') return true;
+    if (seen === wholes) givenIds.add(id);
     return seen > 0;
   });
-  return { operations: some, assumedIds: given };
+  return { operations: candidates, assumedIds: givenIds };
 }

@@ -27,10 +27,10 @@ const MAX_CONTEXT_OPERATIONS = 8;
 const RECENT_CHANGE_COUNT = 8;
 
 export interface MinimalCounterexample<I, O> {
-  readonly needed: readonly Operation<I, O>[];
-  readonly others: readonly Operation<I, O>[];
+  readonly neededOperations: readonly Operation<I, O>[];
+  readonly otherOperations: readonly Operation<I, O>[];
   /** True if every trial search finished within its budget. */
-  readonly minimal: boolean;
+  readonly isMinimal: boolean;
 }
 
 /** Returns undefined if no small subset was found within the budget. */
@@ -56,28 +56,28 @@ class MinimalSearch<S, I, O> {
     this.#model = model;
     this.#violation = violation;
     this.#budget = budget;
-    const { operations, blocked } = violation;
+    const { operations, blockedOperation } = violation;
     this.#knownOperations = operations
-      .filter((operation) => !isUnknown(operation) && operation.id !== blocked.id)
+      .filter((operation) => !isUnknown(operation) && operation.id !== blockedOperation.id)
       .sort((a, b) => b.return - a.return);
     if (model.collection) this.#knownOperations = groupByElement(model.collection, this.#knownOperations);
   }
 
   run(): MinimalCounterexample<I, O> | undefined {
-    const some = this.#start();
-    if (some === undefined) return undefined;
-    let needed = some;
+    const candidates = this.#start();
+    if (candidates === undefined) return undefined;
+    let needed = candidates;
     for (let size = needed.length; size >= 1; size = Math.floor(size / 2)) {
       for (let end = needed.length; end > 0; end -= size) {
         const rest = [...needed.slice(0, Math.max(0, end - size)), ...needed.slice(end)];
         if (this.#showsViolation(rest)) needed = rest;
       }
     }
-    const { blocked } = this.#violation;
+    const { blockedOperation } = this.#violation;
     return {
-      needed: [...needed, blocked],
-      others: this.#contextOperations([...needed, blocked]),
-      minimal: this.#isComplete,
+      neededOperations: [...needed, blockedOperation],
+      otherOperations: this.#contextOperations([...needed, blockedOperation]),
+      isMinimal: this.#isComplete,
     };
   }
 
@@ -98,34 +98,42 @@ class MinimalSearch<S, I, O> {
   }
 
   /**
-   * Returns whether `some`, plus the first operation that cannot be linearized, show a violation whichever other
+   * Returns whether `candidates`, plus the first operation that cannot be linearized, show a violation whichever other
    * operations took effect. Returns false if the budget runs out.
    */
-  #showsViolation(some: readonly Operation<I, O>[]): boolean {
-    return this.#findExplainingOperations([...some, this.#violation.blocked]) === undefined;
+  #showsViolation(candidates: readonly Operation<I, O>[]): boolean {
+    return this.#findExplainingOperations([...candidates, this.#violation.blockedOperation]) === undefined;
   }
 
   /**
    * Returns other operations of the history that make `some` linearizable, undefined if none can, or null if the budget
    * runs out.
    */
-  #findExplainingOperations(some: readonly Operation<I, O>[]): readonly Operation<I, O>[] | null | undefined {
-    const kept = new Set(some.map(({ id }) => id));
+  #findExplainingOperations(
+    candidates: readonly Operation<I, O>[],
+  ): readonly Operation<I, O>[] | null | undefined {
+    const keptIds = new Set(candidates.map(({ id }) => id));
     const { operations } = this.#violation;
     const budget = this.#budget.subBudgetByWork(BASE_TICKS + TICKS_PER_OPERATION * operations.length);
     try {
       this.#remainingWork -= operations.length;
       if (this.#remainingWork < 0) throw new OutOfBudget('timeout', 'too many checks');
       const { collection } = this.#model;
-      const helpful = collection && helperOperationsFor(collection, operations, kept);
-      if (helpful)
-        return fewestExplainingOperations(this.#model, helpful.operations, kept, budget, helpful.assumedIds);
-      const { rejects, changes } = rejectedOperationsAmong(this.#model, operations, kept);
+      const helpers = collection && helperOperationsFor(collection, operations, keptIds);
+      if (helpers)
+        return fewestExplainingOperations(
+          this.#model,
+          helpers.operations,
+          keptIds,
+          budget,
+          helpers.assumedIds,
+        );
+      const { failedCasOperations, changes } = rejectedOperationsAmong(this.#model, operations, keptIds);
       const explainedBy = (some: readonly Operation<I, O>[]): readonly Operation<I, O>[] | undefined =>
         fewestExplainingOperations(
           this.#model,
-          this.#keepRelevant(kept, rejects, some, budget),
-          kept,
+          this.#keepRelevant(keptIds, failedCasOperations, some, budget),
+          keptIds,
           budget,
         );
       // Search with only the most recent state changes first. If those make the candidate counterexample legal, so does
@@ -147,34 +155,35 @@ class MinimalSearch<S, I, O> {
    * `changes`, are never dropped.
    */
   #keepRelevant(
-    kept: ReadonlySet<number>,
+    keptIds: ReadonlySet<number>,
     rejects: readonly Operation<I, O>[],
     changes: readonly Operation<I, O>[],
     budget: Budget,
   ): readonly Operation<I, O>[] {
     const { operations } = this.#violation;
-    const observers = new Set([...kept, ...changes.map(({ id }) => id)]);
+    const observers = new Set([...keptIds, ...changes.map(({ id }) => id)]);
     for (const { id } of rejects) observers.delete(id);
-    const near = reducedHistory(this.#model, operations, observers, budget);
-    if (near === undefined) return operations;
-    const ids = new Set([...near, ...rejects].map(({ id }) => id));
+    const relevantOperations = reducedHistory(this.#model, operations, observers, budget);
+    if (relevantOperations === undefined) return operations;
+    const ids = new Set([...relevantOperations, ...rejects].map(({ id }) => id));
     return operations.filter(({ id }) => ids.has(id));
   }
 
   /**
-   * Returns the operations to show as context: those that make `needed` legal when any one member is removed, plus
+   * Returns the operations to show as context: those that make `neededOperations` legal when any one member is removed, plus
    * those that make everything legal except the operation at which the check failed. That operation is then the only
    * illegal one among the displayed operations.
    */
-  #contextOperations(needed: readonly Operation<I, O>[]): readonly Operation<I, O>[] {
-    if (needed.length < 2 || needed.length > MAX_CONTEXT_OPERATIONS) return [];
-    const { blocked } = this.#violation;
+  #contextOperations(neededOperations: readonly Operation<I, O>[]): readonly Operation<I, O>[] {
+    if (neededOperations.length < 2 || neededOperations.length > MAX_CONTEXT_OPERATIONS) return [];
+    const { blockedOperation } = this.#violation;
     const others = new Set<Operation<I, O>>();
-    const explain = (some: readonly Operation<I, O>[]): void => {
-      for (const other of this.#findExplainingOperations(some) ?? []) others.add(other);
+    const explain = (candidates: readonly Operation<I, O>[]): void => {
+      for (const other of this.#findExplainingOperations(candidates) ?? []) others.add(other);
     };
-    for (const one of needed) if (one !== blocked) explain(needed.filter((operation) => operation !== one));
-    explain([...needed.filter((operation) => operation !== blocked), ...others]);
+    for (const one of neededOperations)
+      if (one !== blockedOperation) explain(neededOperations.filter((operation) => operation !== one));
+    explain([...neededOperations.filter((operation) => operation !== blockedOperation), ...others]);
     return others.size > MAX_CONTEXT_OPERATIONS ? [] : [...others];
   }
 }
@@ -186,8 +195,8 @@ function groupByElement<I, O>(
 ): readonly Operation<I, O>[] {
   const groups = new Map<ElementKey | undefined, Operation<I, O>[]>();
   for (const operation of operations) {
-    const what = event(operation.input, operation.output);
-    const element = what && 'element' in what ? what.element : undefined;
+    const operationEvent = event(operation.input, operation.output);
+    const element = operationEvent && 'element' in operationEvent ? operationEvent.element : undefined;
     const group = groups.get(element);
     if (group) group.push(operation);
     else groups.set(element, [operation]);

@@ -10,43 +10,43 @@ import { StateTable } from './states.ts';
 
 export interface RejectedOperations<I, O> {
   /** The failed compare-and-set operations in the candidate counterexample. */
-  readonly rejects: readonly Operation<I, O>[];
-  /** The state-changing operations that may directly precede a failed cas in `rejects`, latest call first. */
+  readonly failedCasOperations: readonly Operation<I, O>[];
+  /** The state-changing operations that may directly precede a failed cas in `failedCasOperations`, latest call first. */
   readonly changes: readonly Operation<I, O>[];
 }
 
 export function rejectedOperationsAmong<S, I, O>(
   model: Model<S, I, O>,
   operations: readonly Operation<I, O>[],
-  kept: ReadonlySet<number>,
+  keptIds: ReadonlySet<number>,
 ): RejectedOperations<I, O> {
   const keptOfKind = (...kinds: readonly string[]): Operation<I, O>[] =>
     operations.filter(
-      ({ id, input, output }) => kept.has(id) && kinds.includes(model.effect?.(input, output)?.kind ?? ''),
+      ({ id, input, output }) => keptIds.has(id) && kinds.includes(model.effect?.(input, output)?.kind ?? ''),
     );
-  const rejects = keptOfKind('reject');
-  if (rejects.length === 0) return { rejects, changes: [] };
+  const failedCasOperations = keptOfKind('reject');
+  if (failedCasOperations.length === 0) return { failedCasOperations, changes: [] };
   const fixing = keptOfKind('read', 'write', 'cas').sort((a, b) => b.call - a.call);
-  const changes = rejects.flatMap((reject) => {
+  const changes = failedCasOperations.flatMap((reject) => {
     const fixed = fixing.find((one) => one.return < reject.call);
-    const between = operations.filter(
+    const operationsBetween = operations.filter(
       (one) =>
         one.return >= (fixed?.call ?? -Infinity) &&
         one.call <= reject.return &&
         withUnknownOutcome(model, one).length > 0,
     );
-    return fixed === undefined ? between : withoutImpossibleCas(model, fixed, between);
+    return fixed === undefined ? operationsBetween : withoutImpossibleCas(model, fixed, operationsBetween);
   });
-  return { rejects, changes: [...new Set(changes)].sort((a, b) => b.call - a.call) };
+  return { failedCasOperations, changes: [...new Set(changes)].sort((a, b) => b.call - a.call) };
 }
 
-/** Removes from `changes` each cas whose expected state cannot occur after the operation `fixed`. */
+/** Removes from `changes` each cas whose expected state cannot occur after the operation `fixedOperation`. */
 function withoutImpossibleCas<S, I, O>(
   model: Model<S, I, O>,
-  fixed: Operation<I, O>,
+  fixedOperation: Operation<I, O>,
   changes: readonly Operation<I, O>[],
 ): readonly Operation<I, O>[] {
-  const effects = [fixed, ...changes].map(({ input, output }) => model.effect?.(input, output));
+  const effects = [fixedOperation, ...changes].map(({ input, output }) => model.effect?.(input, output));
   if (effects.some((effect) => effect === undefined || effect.kind === 'update')) return changes;
   const states = new StateTable(model);
   const possible = new Set<number>();

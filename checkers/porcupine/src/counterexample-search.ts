@@ -24,7 +24,7 @@ interface Configuration<I, O> {
   /** Positions, in ascending order, of operations that took effect but have not returned. */
   readonly linearizedPending: readonly number[];
   readonly others: number;
-  readonly used: UsedOperation<I, O> | undefined;
+  readonly usedOperations: UsedOperation<I, O> | undefined;
 }
 
 /**
@@ -34,13 +34,15 @@ interface Configuration<I, O> {
 export function fewestExplainingOperations<S, I, O>(
   model: Model<S, I, O>,
   operations: readonly Operation<I, O>[],
-  kept: ReadonlySet<number>,
+  keptIds: ReadonlySet<number>,
   budget: Budget,
-  given: ReadonlySet<number> = new Set(),
+  givenIds: ReadonlySet<number> = new Set(),
 ): readonly Operation<I, O>[] | undefined {
-  const some = operations.filter(({ id, input, output }) => kept.has(id) || !isPure(model, input, output));
-  const search = new Search(model, some, kept, given, budget);
-  for (const { position, isReturn } of eventsOf(some)) {
+  const candidates = operations.filter(
+    ({ id, input, output }) => keptIds.has(id) || !isPure(model, input, output),
+  );
+  const search = new Search(model, candidates, keptIds, givenIds, budget);
+  for (const { position, isReturn } of eventsOf(candidates)) {
     if (isReturn) search.return(position);
     else search.call(position);
     if (search.isStuck) return undefined;
@@ -83,18 +85,20 @@ class Search<S, I, O> {
   constructor(
     model: Model<S, I, O>,
     operations: readonly Operation<I, O>[],
-    kept: ReadonlySet<number>,
-    given: ReadonlySet<number>,
+    keptIds: ReadonlySet<number>,
+    givenIds: ReadonlySet<number>,
     budget: Budget,
   ) {
     this.#model = model;
     this.#operations = operations;
-    this.#keptIds = kept;
-    this.#givenIds = given;
+    this.#keptIds = keptIds;
+    this.#givenIds = givenIds;
     this.#budget = budget;
     this.#states = new StateTable(model);
     const state = this.#states.intern(model.init());
-    this.#configurations = new Map([['', { state, linearizedPending: [], others: 0, used: undefined }]]);
+    this.#configurations = new Map([
+      ['', { state, linearizedPending: [], others: 0, usedOperations: undefined }],
+    ]);
   }
 
   get isStuck(): boolean {
@@ -111,7 +115,7 @@ class Search<S, I, O> {
     for (const configuration of this.#configurations.values()) {
       this.#budget.tick();
       if (configuration.linearizedPending.includes(position))
-        addConfiguration(next, withoutPending(configuration, position));
+        addConfiguration(next, withoutPendingOperation(configuration, position));
       else {
         if (!isNeeded) addConfiguration(next, configuration);
         this.#applyAfterPending(configuration, position, next);
@@ -127,8 +131,8 @@ class Search<S, I, O> {
     if (this.#model.subsumes === undefined) return;
     const groups = new Map<string, Configuration<I, O>[]>();
     for (const one of configurations.values()) {
-      const ahead = one.linearizedPending.join();
-      if (!groups.get(ahead)?.push(one)) groups.set(ahead, [one]);
+      const pendingKey = one.linearizedPending.join();
+      if (!groups.get(pendingKey)?.push(one)) groups.set(pendingKey, [one]);
     }
     for (const group of groups.values()) {
       for (const one of group) {
@@ -149,9 +153,9 @@ class Search<S, I, O> {
     let best: Configuration<I, O> | undefined;
     for (const one of this.#configurations.values())
       if (best === undefined || one.others < best.others) best = one;
-    const all: Operation<I, O>[] = [];
-    for (let at = best?.used; at !== undefined; at = at.previous) all.push(at.operation);
-    return all;
+    const operations: Operation<I, O>[] = [];
+    for (let at = best?.usedOperations; at !== undefined; at = at.previous) operations.push(at.operation);
+    return operations;
   }
 
   /**
@@ -170,7 +174,7 @@ class Search<S, I, O> {
         this.#budget.tick();
         const after = this.#applyOperation(configuration, position);
         if (after === undefined) continue;
-        if (position === last) addConfiguration(next, withoutPending(after, last));
+        if (position === last) addConfiguration(next, withoutPendingOperation(after, last));
         else if (!seen.has(keyOf(after))) {
           seen.set(keyOf(after), after);
           if (!this.#isNeeded(position)) afterOptional.add(after);
@@ -195,12 +199,12 @@ class Search<S, I, O> {
     const result = this.#model.step(state, operation.input, operation.output);
     if (result === ILLEGAL) return undefined;
     const isOther = !this.#keptIds.has(operation.id);
-    const { linearizedPending, others, used } = configuration;
+    const { linearizedPending, others, usedOperations } = configuration;
     return {
       state: this.#states.intern(result),
       linearizedPending: [...linearizedPending, position].sort((a, b) => a - b),
       others: others + Number(isOther),
-      used: isOther ? { operation, previous: used } : used,
+      usedOperations: isOther ? { operation, previous: usedOperations } : usedOperations,
     };
   }
 }
@@ -209,7 +213,10 @@ function keyOf({ state, linearizedPending }: Configuration<unknown, unknown>): s
   return `${state} ${linearizedPending.join()}`;
 }
 
-function withoutPending<I, O>(configuration: Configuration<I, O>, position: number): Configuration<I, O> {
+function withoutPendingOperation<I, O>(
+  configuration: Configuration<I, O>,
+  position: number,
+): Configuration<I, O> {
   return {
     ...configuration,
     linearizedPending: configuration.linearizedPending.filter((other) => other !== position),
@@ -222,6 +229,6 @@ function addConfiguration<I, O>(
   configuration: Configuration<I, O>,
 ): void {
   const key = keyOf(configuration);
-  const known = to.get(key);
-  if (known === undefined || configuration.others < known.others) to.set(key, configuration);
+  const existing = to.get(key);
+  if (existing === undefined || configuration.others < existing.others) to.set(key, configuration);
 }

@@ -38,7 +38,7 @@ const TICKS_TO_CONFIRM = 500_000;
 
 /** A search and its compiled input. */
 interface Attempt<S, I, O> {
-  readonly compiled: CompiledProblem<S, I, O>;
+  readonly compiledProblem: CompiledProblem<S, I, O>;
   readonly search: Search;
 }
 
@@ -51,23 +51,30 @@ export function buildCounterexample<S, I, O>(
   violation: FirstViolation<I, O>,
   budget: Budget,
 ): Counterexample {
-  const blocked = violation.blocked.id;
-  const least = minimalWithinBudget(model, violation, budget);
-  if (least !== undefined) {
-    const { needed, others, minimal } = least;
+  const blocked = violation.blockedOperation.id;
+  const minimalResult = minimalWithinBudget(model, violation, budget);
+  if (minimalResult !== undefined) {
+    const { neededOperations, otherOperations, isMinimal } = minimalResult;
     try {
-      return describeCounterexample(model, [...needed, ...others], new Set(needed), blocked, minimal, budget);
+      return describeCounterexample(
+        model,
+        [...neededOperations, ...otherOperations],
+        new Set(neededOperations),
+        blocked,
+        isMinimal,
+        budget,
+      );
     } catch (error) {
       // `NoCounterexample` means that a model hint is wrong. The verdict is unaffected, so fall back to dropping
       // operations and outcomes from the history.
       if (!(error instanceof NoCounterexample)) throw error;
     }
   }
-  const weakening = new CounterexampleShrinker(model, violation, budget);
-  const minimal = weakening.run();
-  const { operations } = weakening;
-  const known = operations.filter((operation) => !isUnknown(operation));
-  return describeCounterexample(model, operations, new Set(known), blocked, minimal, budget);
+  const counterexampleShrinker = new CounterexampleShrinker(model, violation, budget);
+  const minimal = counterexampleShrinker.run();
+  const { operations } = counterexampleShrinker;
+  const knownOperations = operations.filter((operation) => !isUnknown(operation));
+  return describeCounterexample(model, operations, new Set(knownOperations), blocked, minimal, budget);
 }
 
 function minimalWithinBudget<S, I, O>(
@@ -93,12 +100,12 @@ class CounterexampleShrinker<S, I, O> {
 
   constructor(
     model: Model<S, I, O>,
-    { operations, blocked, suspects }: FirstViolation<I, O>,
+    { operations, blockedOperation, suspects }: FirstViolation<I, O>,
     budget: Budget,
   ) {
     this.#model = model;
     this.#budget = budget;
-    this.#blockedOperation = blocked;
+    this.#blockedOperation = blockedOperation;
     this.#suspects = suspects;
     this.#operations = operations;
   }
@@ -134,10 +141,10 @@ class CounterexampleShrinker<S, I, O> {
    */
   #keepSuspects(): boolean {
     if (this.#suspects.length === 0) return false;
-    const kept = new Set([...this.#suspects, this.#blockedOperation.id]);
-    const some = reducedHistory(this.#model, this.#operations, kept, this.#budget);
-    if (!some) return false;
-    const compiled = this.#compileIfInvalid(some);
+    const keptIds = new Set([...this.#suspects, this.#blockedOperation.id]);
+    const candidates = reducedHistory(this.#model, this.#operations, keptIds, this.#budget);
+    if (!candidates) return false;
+    const compiled = this.#compileIfInvalid(candidates);
     if (compiled) this.#operations = keptOperations(compiled);
     return compiled !== undefined;
   }
@@ -145,8 +152,8 @@ class CounterexampleShrinker<S, I, O> {
   /** Tries to keep only the latest 8, 16, 32, … operations, since most violations involve only a few. */
   #keepLatest(): void {
     const all = this.#removalCandidates();
-    for (let kept = 8; kept < all.length; kept *= 2) {
-      if (this.#omitOperations(all.slice(0, -kept))) return;
+    for (let keptCount = 8; keptCount < all.length; keptCount *= 2) {
+      if (this.#omitOperations(all.slice(0, -keptCount))) return;
     }
   }
 
@@ -154,12 +161,16 @@ class CounterexampleShrinker<S, I, O> {
    * Tries to drop operations in ever smaller batches. Starts with the latest operations, because earlier operations are
    * kept to explain later ones. Returns whether any operation was dropped.
    */
-  #dropInBatches(which: (operation: Operation<I, O>) => boolean): boolean {
+  #dropInBatches(predicate: (operation: Operation<I, O>) => boolean): boolean {
     const before = this.#operations.length;
-    for (let size = this.#removalCandidates().filter(which).length; size >= 1; size = Math.floor(size / 2)) {
-      const some = this.#removalCandidates().filter(which);
-      for (let end = some.length; end > 0; end -= size)
-        this.#omitOperations(some.slice(Math.max(0, end - size), end));
+    for (
+      let size = this.#removalCandidates().filter(predicate).length;
+      size >= 1;
+      size = Math.floor(size / 2)
+    ) {
+      const candidates = this.#removalCandidates().filter(predicate);
+      for (let end = candidates.length; end > 0; end -= size)
+        this.#omitOperations(candidates.slice(Math.max(0, end - size), end));
     }
     return this.#operations.length < before;
   }
@@ -171,23 +182,23 @@ class CounterexampleShrinker<S, I, O> {
   }
 
   /**
-   * Makes the outcomes of `some` unknown and drops the operations that become irrelevant, provided that the history
+   * Makes the outcomes of `candidates` unknown and drops the operations that become irrelevant, provided that the history
    * stays invalid. Returns whether the history stayed invalid.
    */
-  #omitOperations(some: readonly Operation<I, O>[]): boolean {
-    let out = new Set(some.map(({ id }) => id));
+  #omitOperations(candidates: readonly Operation<I, O>[]): boolean {
+    let omittedIds = new Set(candidates.map(({ id }) => id));
     const candidate = (): Operation<I, O>[] =>
       this.#operations.flatMap((operation) =>
-        out.has(operation.id) ? withUnknownOutcome(this.#model, operation) : [operation],
+        omittedIds.has(operation.id) ? withUnknownOutcome(this.#model, operation) : [operation],
       );
     let compiled = this.#compileIfInvalid(candidate());
     if (!compiled) return false;
     // Restore the outcome of each remaining operation. If it then observes a dropped operation, keep that one too.
     for (;;) {
       const left = new Set(keptOperations(compiled).map(({ id }) => id));
-      const still = new Set([...out].filter((id) => !left.has(id)));
-      if (still.size === out.size) break;
-      out = still;
+      const stillOmittedIds = new Set([...omittedIds].filter((id) => !left.has(id)));
+      if (stillOmittedIds.size === omittedIds.size) break;
+      omittedIds = stillOmittedIds;
       compiled = compile(this.#model, candidate(), this.#budget);
     }
     this.#operations = keptOperations(compiled);
@@ -217,16 +228,16 @@ function describeCounterexample<S, I, O>(
   minimal: boolean,
   budget: Budget,
 ): Counterexample {
-  const plain = recheckCounterexample(model, operations, budget, false);
-  const again = plain ?? recheckCounterexample(model, operations, budget, true);
-  const found = again && configurationsOf(model, again, blocked);
+  const firstRecheck = recheckCounterexample(model, operations, budget, false);
+  const recheck = firstRecheck ?? recheckCounterexample(model, operations, budget, true);
+  const found = recheck && configurationsOf(model, recheck, blocked);
   const ordered = [...operations].sort((a, b) => a.call - b.call);
   return {
     operations: ordered.map((operation) => toKeptOperation(model, operation, needed.has(operation))),
     configurations: found?.configurations ?? [],
-    more: found?.more ?? true,
+    more: found?.hasMore ?? true,
     minimal,
-    confirmed: plain !== undefined,
+    confirmed: firstRecheck !== undefined,
   };
 }
 
@@ -234,18 +245,18 @@ function describeCounterexample<S, I, O>(
 function recheckCounterexample<S, I, O>(
   model: Model<S, I, O>,
   operations: readonly Operation<I, O>[],
-  whole: Budget,
+  totalBudget: Budget,
   hints: boolean,
 ): Attempt<S, I, O> | undefined {
-  const budget = whole.subBudgetByWork(hints ? BASE_TICKS : TICKS_TO_CONFIRM);
+  const budget = totalBudget.subBudgetByWork(hints ? BASE_TICKS : TICKS_TO_CONFIRM);
   try {
-    const compiled = compile(model, operations, budget, hints);
-    const search = new Search(compiled, budget, true);
+    const compiledProblem = compile(model, operations, budget, hints);
+    const search = new Search(compiledProblem, budget, true);
     if (search.run())
       throw new NoCounterexample(
         `a search ${hints ? 'with' : 'without'} hints finds the counterexample valid`,
       );
-    return { compiled, search };
+    return { compiledProblem, search };
   } catch (error) {
     if (error instanceof OutOfBudget) return undefined;
     throw error;
@@ -264,28 +275,28 @@ function toKeptOperation<S, I, O>(
 
 function configurationsOf<S, I, O>(
   model: Model<S, I, O>,
-  { compiled, search }: Attempt<S, I, O>,
+  { compiledProblem, search }: Attempt<S, I, O>,
   last: number,
-): { configurations: FinalConfiguration[]; more: boolean } | undefined {
-  const { ways, more } = search.samples;
+): { configurations: FinalConfiguration[]; hasMore: boolean } | undefined {
+  const { paths, hasMore } = search.samples;
   const called: number[] = [];
-  for (let e = 0; e < search.furthest; e++)
-    if ((compiled.events[e]! & 1) === 0) called.push(compiled.events[e]! >> 1);
-  const blocked = compiled.events[search.furthest]! >> 1;
-  const operations = keptOperations(compiled);
+  for (let e = 0; e < search.furthestEvent; e++)
+    if ((compiledProblem.events[e]! & 1) === 0) called.push(compiledProblem.events[e]! >> 1);
+  const blocked = compiledProblem.events[search.furthestEvent]! >> 1;
+  const operations = keptOperations(compiledProblem);
   const idOf = (operation: number): number => operations[operation]!.id;
   // With the other operations removed, the search may fail at an earlier operation than the original search did.
   if (idOf(blocked) !== last) return undefined;
   const distinct = new Map<string, FinalConfiguration>();
-  for (const way of ways) {
-    const { order, state } = linearize(compiled, way);
+  for (const path of paths) {
+    const { order, state } = linearize(compiledProblem, path);
     const done = new Set(order);
     const pending = called.filter((operation) => !done.has(operation) && operation !== blocked).map(idOf);
-    const value = compiled.states.get(state);
+    const value = compiledProblem.states.get(state);
     const described = model.describeState?.(value) ?? JSON.stringify(value) ?? String(value);
     const key = `${state} ${pending.join()}`;
     if (!distinct.has(key))
       distinct.set(key, { state: described, linearized: Array.from(order, idOf), pending });
   }
-  return { configurations: [...distinct.values()], more };
+  return { configurations: [...distinct.values()], hasMore };
 }

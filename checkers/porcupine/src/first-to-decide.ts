@@ -12,27 +12,27 @@ export class FirstToDecide<S, I, O> implements Algorithm {
   readonly #readHistory: (() => HistoryOrUndecided<S, I, O>) | undefined;
   #algorithm: Algorithm | undefined;
   /** The algorithm that decided the partition or, while none has, the last algorithm tried. */
-  chosen: AlgorithmChoice;
+  chosenAlgorithm: AlgorithmChoice;
 
   constructor(
     choices: readonly AlgorithmChoice[],
     model: Model<S, I, O>,
-    given: PartitionOperations<I, O>,
+    givenOperations: PartitionOperations<I, O>,
     budget: Budget,
     read?: () => HistoryOrUndecided<S, I, O>,
   ) {
     this.#choices = choices;
     this.#model = model;
-    this.#givenOperations = given;
+    this.#givenOperations = givenOperations;
     this.#budget = budget;
     this.#readHistory = read;
-    this.chosen = choices[0]!;
+    this.chosenAlgorithm = choices[0]!;
   }
 
   run(): AlgorithmResult {
     const passed: string[] = [];
     for (const { name, make, why } of this.#choices) {
-      this.chosen = { name, make, why: [...passed, why].join('; ') };
+      this.chosenAlgorithm = { name, make, why: [...passed, why].join('; ') };
       this.#algorithm = make(this.#model, this.#givenOperations, this.#budget, this.#readHistory);
       const answer = this.#algorithm.run();
       if (answer.kind !== 'undecided') return answer;
@@ -42,6 +42,6 @@ export class FirstToDecide<S, I, O> implements Algorithm {
   }
 
   progress(): Progress {
-    return this.#algorithm?.progress() ?? { explained: 0, longest: [] };
+    return this.#algorithm?.progress() ?? { explainedCount: 0, longestLinearization: [] };
   }
 }

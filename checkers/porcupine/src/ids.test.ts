@@ -12,7 +12,7 @@ const ID_DISTRIBUTIONS: readonly (readonly [string, () => number])[] = [
   ['close together', () => random.int(100)],
   ['far apart', () => random.int(1e9) - 5e8],
   ['too far apart for whole numbers', () => random.int(2 ** 32) * 2 ** 20],
-  ['no integers', () => random.real()],
+  ['no integers', () => random.fraction()],
 ];
 
 describe.each(ID_DISTRIBUTIONS)('ids %s', (_, draw) => {

@@ -33,16 +33,16 @@ function rangeOf(operations: readonly Operation[]): { readonly lowest: number; r
 
 class Span {
   lowest = Infinity;
-  #highest = -Infinity;
+  #highestId = -Infinity;
   #integers = true;
 
   get range(): number {
-    return this.#integers ? this.#highest - this.lowest + 1 : NaN;
+    return this.#integers ? this.#highestId - this.lowest + 1 : NaN;
   }
 
   add(id: number): void {
     if (id < this.lowest) this.lowest = id;
-    if (id > this.#highest) this.#highest = id;
+    if (id > this.#highestId) this.#highestId = id;
     this.#integers &&= Number.isSafeInteger(id);
   }
 }
@@ -71,29 +71,29 @@ function areDistinct(ids: Float64Array, lowest: number, range: number): boolean 
 }
 
 class DenseIds implements IdIndex {
-  readonly #lowest: number;
+  readonly #lowestId: number;
   /** Position plus 1, or 0 if there is no such operation. */
   readonly #positions: Int32Array;
 
   constructor(operations: readonly Operation[], lowest: number, range: number) {
-    this.#lowest = lowest;
+    this.#lowestId = lowest;
     this.#positions = new Int32Array(range);
     for (let i = 0; i < operations.length; i++) this.#positions[operations[i]!.id - lowest] = i + 1;
   }
 
   find(id: number): number {
-    return (this.#positions[id - this.#lowest] ?? 0) - 1;
+    return (this.#positions[id - this.#lowestId] ?? 0) - 1;
   }
 }
 
 class SortedIds implements IdIndex {
-  readonly #lowest: number;
+  readonly #lowestId: number;
   /** Sorted entries, each encoded as `(id - lowest) * count + position`. */
   readonly #sortedEntries: Float64Array;
 
   constructor(operations: readonly Operation[], lowest: number) {
     const count = operations.length;
-    this.#lowest = lowest;
+    this.#lowestId = lowest;
     this.#sortedEntries = new Float64Array(count);
     for (let i = 0; i < count; i++) this.#sortedEntries[i] = (operations[i]!.id - lowest) * count + i;
     this.#sortedEntries.sort();
@@ -101,7 +101,7 @@ class SortedIds implements IdIndex {
 
   find(id: number): number {
     const row = this.#sortedEntries;
-    const first = (id - this.#lowest) * row.length;
+    const first = (id - this.#lowestId) * row.length;
     // Binary search for the last entry below the entries of the next id.
     let low = -1;
     let high = row.length;

@@ -8,7 +8,7 @@ class Point {
 const objectWithSymbolKey = { [Symbol('mark')]: 1 };
 const point = new Point();
 
-describe('the key', () => {
+describe('comparison keys of values', () => {
   test.each<[string, unknown, unknown]>([
     ['equal strings', 'ab', 'a' + 'b'],
     ['both NaN', NaN, NaN],

@@ -45,15 +45,15 @@ export class KeyInterner {
   #primitiveId(value: unknown): number {
     // A Map treats -0 as 0.
     if (Object.is(value, -0)) return MINUS_ZERO;
-    const known = this.#primitiveIds.get(value);
-    if (known !== undefined) return known;
+    const existing = this.#primitiveIds.get(value);
+    if (existing !== undefined) return existing;
     this.#primitiveIds.set(value, this.#nextFreeId);
     return this.#nextFreeId++;
   }
 
   #extendPath(path: number, by: number): number {
-    const known = this.#paths.get(path, by);
-    if (known !== NO_ENTRY) return known;
+    const existing = this.#paths.get(path, by);
+    if (existing !== NO_ENTRY) return existing;
     this.#paths.add(path, by, this.#nextFreeId);
     return this.#nextFreeId++;
   }

@@ -65,7 +65,7 @@ describe.each(['jit', 'general'] as const)('%s', (algorithm) => {
   });
 });
 
-describe('a log that begins in the middle', () => {
+describe('a history with an unknown initial state', () => {
   const anywhere = toModel(startingIn<Value, RegisterInput, RegisterOutput>([null, 1, 2], register()));
   const verdictOf = (drawing: string): string => checkOperations(anywhere, timeline(drawing)).verdict;
 
@@ -114,8 +114,8 @@ describe('sets of states', () => {
     expect(model.step([1, 2], 0, 0)).toBe(ILLEGAL);
   });
   test('a nondeterministic model without any initial state is rejected', () => {
-    const none = toModel<number, number, number>({ name: 'none', init: () => [], step: () => [] });
-    const { verdict, partitions } = checkOperations(none, []);
+    const emptyModel = toModel<number, number, number>({ name: 'none', init: () => [], step: () => [] });
+    const { verdict, partitions } = checkOperations(emptyModel, []);
     expect(verdict).toBe('unknown');
     expect(partitions[0]!.reason).toMatchObject({ kind: 'internal' });
   });

@@ -17,17 +17,17 @@ interface OperationWithEffect<S, I, O> {
 }
 
 /**
- * Returns the reduced history, in which only operations with an id in `kept` keep their outputs. Returns undefined if
+ * Returns the reduced history, in which only operations with an id in `keptIds` keep their outputs. Returns undefined if
  * the model's hints do not determine which states are observed. Throws `OutOfBudget`.
  */
 export function reducedHistory<S, I, O>(
   model: Model<S, I, O>,
   operations: readonly Operation<I, O>[],
-  kept: ReadonlySet<number>,
+  keptIds: ReadonlySet<number>,
   budget: Budget,
 ): readonly Operation<I, O>[] | undefined {
   const left = new Set<Operation<I, O>>();
-  const observed = new ObservedStates(model);
+  const observedStates = new ObservedStates(model);
   const byState = new StateTable<S>(model);
   const makers: OperationWithEffect<S, I, O>[][] = [];
   const updates: OperationWithEffect<S, I, O>[] = [];
@@ -35,7 +35,7 @@ export function reducedHistory<S, I, O>(
   let grows = false;
   for (const operation of operations) {
     budget.tick();
-    const isKept = kept.has(operation.id);
+    const isKept = keptIds.has(operation.id);
     const [weak] = isKept ? [operation] : withUnknownOutcome(model, operation);
     if (!weak) continue;
     const effect = model.effect?.(weak.input, weak.output);
@@ -43,7 +43,7 @@ export function reducedHistory<S, I, O>(
     grows ||= effect.kind === 'update';
     if (isKept) {
       left.add(weak);
-      observed.addObservedBy(effect);
+      observedStates.addObservedBy(effect);
     } else if (effect.kind === 'update') updates.push({ operation: weak, effect });
     else if ('to' in effect || effect.kind === 'write') {
       const state = byState.intern('to' in effect ? effect.to : effect.state);
@@ -51,12 +51,12 @@ export function reducedHistory<S, I, O>(
     }
   }
   if (grows && !model.lineage) return undefined;
-  for (let state = observed.next(); state !== undefined; state = observed.next()) {
+  for (let state = observedStates.next(); state !== undefined; state = observedStates.next()) {
     for (const before of grows ? model.lineage!(state) : [state]) {
       for (const { operation, effect } of makers[byState.find(before)] ?? []) {
         if (left.has(operation)) continue;
         left.add(operation);
-        observed.addObservedBy(effect);
+        observedStates.addObservedBy(effect);
       }
     }
     for (const { operation, effect } of updates) {

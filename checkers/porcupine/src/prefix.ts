@@ -13,12 +13,12 @@ import { isUnknown } from './jit/compile.ts';
 import type { Model, Operation } from './model.ts';
 
 export interface FirstViolation<I, O> {
-  /** The history up to the completion of `blocked`. */
+  /** The history up to the completion of `blockedOperation`. */
   readonly operations: readonly Operation<I, O>[];
   /** The operation whose completion cannot be explained. */
-  readonly blocked: Operation<I, O>;
+  readonly blockedOperation: Operation<I, O>;
   /** Ids of a linearization of the history up to the previous completion. */
-  readonly longest: readonly number[];
+  readonly longestLinearization: readonly number[];
   /** Ids of operations that are probably enough to show the violation. */
   readonly suspects: readonly number[];
 }
@@ -52,18 +52,18 @@ export function firstViolation<S, I, O>(
 ): FirstViolation<I, O> {
   const completed = operations.filter((operation) => !isUnknown(operation));
   completed.sort((a, b) => a.return - b.return);
-  let { longest } = progress;
+  let { longestLinearization } = progress;
   let shownBy = suspects;
   const isExplained = (last: number): boolean => {
     budget.checkLimits();
     const answer = decide(historyPrefix(model, operations, completed[last]!));
     if (answer.kind === 'undecided') throw new Error(`a prefix was not decided: ${answer.why}`);
     if (answer.kind === 'invalid') shownBy = answer.suspects ?? [];
-    else longest = answer.witness;
+    else longestLinearization = answer.witness;
     return answer.kind === 'valid';
   };
   // Invariant: the prefix up to completed[low - 1] is valid, and the prefix up to completed[high] is invalid.
-  let low = Math.min(progress.explained, completed.length - 1);
+  let low = Math.min(progress.explainedCount, completed.length - 1);
   let high = completed.length - 1;
   const narrow = (probe: number): void => {
     if (isExplained(probe)) low = probe + 1;
@@ -99,15 +99,20 @@ export function firstViolation<S, I, O>(
     }
   }
   while (low < high) narrow((low + high) >> 1);
-  const blocked = completed[high]!;
-  return { operations: historyPrefix(model, operations, blocked), blocked, longest, suspects: shownBy };
+  const blockedOperation = completed[high]!;
+  return {
+    operations: historyPrefix(model, operations, blockedOperation),
+    blockedOperation,
+    longestLinearization,
+    suspects: shownBy,
+  };
 }
 
 function lastReturnOf(ids: readonly number[], operations: readonly Operation[]): number | undefined {
-  const some = new Set(ids);
+  const idSet = new Set(ids);
   let last: number | undefined;
   for (const { id, return: end } of operations) {
-    if (end !== Infinity && some.has(id)) last = Math.max(last ?? end, end);
+    if (end !== Infinity && idSet.has(id)) last = Math.max(last ?? end, end);
   }
   return last;
 }

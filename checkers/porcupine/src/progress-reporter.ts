@@ -6,7 +6,7 @@ const REPORT_INTERVAL_MS = 100;
 /** Calls `onProgress` at a limited rate. */
 export class ProgressReporter {
   label = '';
-  decided = 0;
+  decidedCount = 0;
   readonly #onProgress: CheckOptions['onProgress'];
   readonly #partitions: number;
   #lastReportTime = performance.now();
@@ -23,6 +23,6 @@ export class ProgressReporter {
   };
 
   report(): void {
-    this.#onProgress?.({ decided: this.decided, partitions: this.#partitions, label: this.label });
+    this.#onProgress?.({ decided: this.decidedCount, partitions: this.#partitions, label: this.label });
   }
 }

@@ -47,7 +47,7 @@ describe.each<readonly [string, Partial<SimulationSettings>]>([
   ['unique values', {}],
   ['few values', { values: 3 }],
   ['appends', { operations: 40, weights: { get: 4, put: 0, append: 4, cas: 0, delete: 0 } }],
-])('a history of %s', (_, some) => {
+])('a history of %s', (_, overrides) => {
   test(
     'the verdict is the same whether a history is partitioned in advance, by its model or during recording',
     { tags: ['deep'] },
@@ -55,22 +55,24 @@ describe.each<readonly [string, Partial<SimulationSettings>]>([
       const random = new Random(7);
       const verdicts = new Set<string>();
       for (let seed = 0; seed < 60; seed++) {
-        const good = simulate({
+        const validHistory = simulate({
           seed,
           operations: 120,
           clients: 5,
           keys: 3,
           weights: WEIGHTS,
-          unknown: 0.05,
-          ...some,
+          unknownOutcomeShare: 0.05,
+          ...overrides,
         });
         const history =
-          seed % 3 === 0 ? good : mutate(good, MUTATION_NAMES[random.int(MUTATION_NAMES.length)]!, random);
+          seed % 3 === 0
+            ? validHistory
+            : mutate(validHistory, MUTATION_NAMES[random.int(MUTATION_NAMES.length)]!, random);
         const expected = checkOperations(kv(), history, OPTIONS);
         verdicts.add(expected.verdict);
         const recording = recordingOf(history);
-        for (const again of [recording, recording, copyingRecordingOf(history), lazyRecordingOf(history)])
-          expect(withoutTimings(checkRecording(again, OPTIONS))).toEqual(withoutTimings(expected));
+        for (const candidate of [recording, recording, copyingRecordingOf(history), lazyRecordingOf(history)])
+          expect(withoutTimings(checkRecording(candidate, OPTIONS))).toEqual(withoutTimings(expected));
         expect(withoutTimings(checkPartitions(kv(), partitionByKey(history), OPTIONS))).toEqual(
           withoutTimings(expected),
         );
@@ -81,16 +83,18 @@ describe.each<readonly [string, Partial<SimulationSettings>]>([
 
   test('a recorded history gets the same verdict with every algorithm, and when its operations are added in order of return', () => {
     for (let seed = 0; seed < 20; seed++) {
-      const good = simulate({
+      const validHistory = simulate({
         seed,
         operations: 60,
         clients: 4,
         keys: 2,
         weights: WEIGHTS,
-        unknown: 0.05,
-        ...some,
+        unknownOutcomeShare: 0.05,
+        ...overrides,
       });
-      const byReturn = good.toSorted((a, b) => (a.return === b.return ? a.id - b.id : a.return - b.return));
+      const byReturn = validHistory.toSorted((a, b) =>
+        a.return === b.return ? a.id - b.id : a.return - b.return,
+      );
       for (const algorithm of ['auto', 'jit', 'general'] as const) {
         const { verdict } = checkRecording(recordingOf(byReturn), { algorithm });
         expect(verdict).toBe('valid');
@@ -103,9 +107,18 @@ test('operations that are recorded in any order are checked in their real-time o
   const random = new Random(3);
   const verdicts = new Set<string>();
   for (let seed = 0; seed < 60; seed++) {
-    const good = simulate({ seed, operations: 60, clients: 4, keys: 2, weights: WEIGHTS, unknown: 0.05 });
+    const validHistory = simulate({
+      seed,
+      operations: 60,
+      clients: 4,
+      keys: 2,
+      weights: WEIGHTS,
+      unknownOutcomeShare: 0.05,
+    });
     const history =
-      seed % 2 === 0 ? good : mutate(good, MUTATION_NAMES[random.int(MUTATION_NAMES.length)]!, random);
+      seed % 2 === 0
+        ? validHistory
+        : mutate(validHistory, MUTATION_NAMES[random.int(MUTATION_NAMES.length)]!, random);
     const expected = checkOperations(kv(), history);
     const shuffled = history.map((operation) => ({ operation, at: random.int(1000) }));
     shuffled.sort((a, b) => a.at - b.at);
@@ -147,8 +160,8 @@ describe('the partition of an operation', () => {
   const operation = { id: 0, process: 0, input: { f: 'get' }, output: {}, call: 0, return: 1 } as const;
 
   test('all operations of a recorded history share one partition if the model defines none', () => {
-    const { keyOf: _, partition: __, ...whole } = kv();
-    const recording = new Recording(whole);
+    const { keyOf: _, partition: __, ...unpartitionedModel } = kv();
+    const recording = new Recording(unpartitionedModel);
     recording.add({ ...operation, input: { f: 'get', key: 'x' } });
     recording.add({ ...operation, id: 1, input: { f: 'get', key: 'y' } });
     expect(checkRecording(recording).partitions).toMatchObject([{ label: '', operations: 2 }]);
@@ -204,7 +217,7 @@ describe('a model whose hints contradict its step function', () => {
     const model: Model = { ...honest, effect };
     const history = [write(0, 1), operation];
     const recording = new Recording(model);
-    for (const each of history) recording.add(each);
+    for (const recordedOperation of history) recording.add(recordedOperation);
     for (const { partitions } of [checkRecording(recording), checkOperations(model, history)]) {
       const [{ verdict, reason }] = partitions as [CheckedHistory['partitions'][number]];
       expect(verdict).toBe('unknown');
@@ -225,9 +238,9 @@ describe('a malformed history is rejected in every input form', () => {
     ['an id twice, one after the other', [put(0, 0, 1), put(0, 2, 3)]],
     ['a return before its call', [put(0, 0, 1), put(1, 3, 2)]],
   ])('a recorded history is rejected for %s', (_, history) => {
-    const whole: Operations<KvInput, KvOutput> = history;
+    const allOperations: Operations<KvInput, KvOutput> = history;
     for (const algorithm of ['auto', 'jit'] as const) {
-      expect(() => checkOperations(kv(), whole, { algorithm })).toThrow(MalformedHistory);
+      expect(() => checkOperations(kv(), allOperations, { algorithm })).toThrow(MalformedHistory);
       expect(() => checkRecording(recordingOf(history), { algorithm })).toThrow(MalformedHistory);
       const partition = { label: '', operations: history };
       expect(() => checkPartitions(kv(), [partition], { algorithm })).toThrow(MalformedHistory);
@@ -249,17 +262,19 @@ test(
     const seen = new Set<string>();
     for (let seed = 0; seed < 900; seed++) {
       const values = seed % 7 < 3 ? { values: 3 } : {};
-      const good = simulate({
+      const validHistory = simulate({
         seed,
         operations: 60,
         clients: 3,
         keys: 1 + (seed % 11),
         ...values,
         weights: WEIGHTS,
-        unknown: 0.05,
+        unknownOutcomeShare: 0.05,
       });
       const history =
-        seed % 2 === 0 ? good : mutate(good, MUTATION_NAMES[random.int(MUTATION_NAMES.length)]!, random);
+        seed % 2 === 0
+          ? validHistory
+          : mutate(validHistory, MUTATION_NAMES[random.int(MUTATION_NAMES.length)]!, random);
       const orders = [history, history.toSorted((a, b) => a.return - b.return || 0), history.toReversed()];
       const recording = new Recording(kv(), { replay: true, written: seed % 5 });
       for (const operation of orders[seed % 3]!) recording.add(operation);

@@ -3,7 +3,7 @@ import { ILLEGAL, type Model, type Operation } from './model.ts';
 
 /** The remaining budget of model steps for reordering searches. */
 export interface StepBudget {
-  left: number;
+  remainingSteps: number;
 }
 
 /**
@@ -17,18 +17,18 @@ export function reorder<S, I, O>(
   credit: StepBudget,
 ): readonly number[] | undefined {
   const order: number[] = [];
-  const extend = (state: S, placed: number): boolean => {
+  const extend = (state: S, placedMask: number): boolean => {
     let firstReturn = Infinity;
     for (let at = 0; at < operations.length; at++)
-      if ((placed & (1 << at)) === 0) firstReturn = Math.min(firstReturn, operations[at]!.return);
-    for (let at = 0; at < operations.length && credit.left > 0; at++) {
+      if ((placedMask & (1 << at)) === 0) firstReturn = Math.min(firstReturn, operations[at]!.return);
+    for (let at = 0; at < operations.length && credit.remainingSteps > 0; at++) {
       const { input, output, call } = operations[at]!;
-      if ((placed & (1 << at)) !== 0 || call > firstReturn) continue;
-      credit.left--;
+      if ((placedMask & (1 << at)) !== 0 || call > firstReturn) continue;
+      credit.remainingSteps--;
       const after = model.step(state, input, output);
       if (after === ILLEGAL) continue;
       order.push(at);
-      if (extend(after, placed | (1 << at))) return true;
+      if (extend(after, placedMask | (1 << at))) return true;
       order.pop();
     }
     return firstReturn === Infinity;

@@ -42,7 +42,7 @@ export class Replay<S, I, O> {
   readonly #operations: Operations<I, O>;
   /** The tail of each partition's linearization. Undefined once the replay of the partition has failed. */
   readonly #tails: (LinearizationTail<S> | undefined)[] = [];
-  readonly #stepBudget: StepBudget = { left: INITIAL_STEP_BUDGET };
+  readonly #stepBudget: StepBudget = { remainingSteps: INITIAL_STEP_BUDGET };
 
   constructor(model: Model<S, I, O>, operations: Operations<I, O>) {
     this.#model = model;
@@ -69,7 +69,7 @@ export class Replay<S, I, O> {
   }
 
   #add(tail: LinearizationTail<S>, operation: Operation<I, O>, position: number): boolean {
-    this.#stepBudget.left += STEP_BUDGET_PER_OPERATION;
+    this.#stepBudget.remainingSteps += STEP_BUDGET_PER_OPERATION;
     // Give up unless real-time order allows the operation to follow all operations that were added before it.
     if (operation.return < tail.lastCall) return false;
     if (operation.call > tail.lastCall) tail.lastCall = operation.call;
@@ -87,24 +87,24 @@ export class Replay<S, I, O> {
   #insertWaiting(tail: LinearizationTail<S>, waiting: readonly number[]): boolean {
     const positions = [...waiting];
     const operations = positions.map((position) => this.#operations.at(position)!);
-    for (let back = 0; back <= tail.depth && this.#stepBudget.left > 0; back++) {
-      const slot = (tail.next - back) & (REORDER_WINDOW - 1);
-      if (back > 0) {
+    for (let distance = 0; distance <= tail.depth && this.#stepBudget.remainingSteps > 0; distance++) {
+      const slot = (tail.next - distance) & (REORDER_WINDOW - 1);
+      if (distance > 0) {
         positions.unshift(tail.positions[slot]!);
         operations.unshift(this.#operations.at(positions[0]!)!);
       }
       // Reordering a suffix also covers all shorter suffixes, so only a few lengths are worth trying.
-      if (back > 2 && back < tail.depth) continue;
-      const state = back === 0 ? tail.state : tail.statesBefore[slot]!;
+      if (distance > 2 && distance < tail.depth) continue;
+      const state = distance === 0 ? tail.state : tail.statesBefore[slot]!;
       const order = reorder(this.#model, state, operations, this.#stepBudget);
       if (order === undefined) continue;
       tail.state = state;
       tail.next = slot;
-      tail.depth -= back;
+      tail.depth -= distance;
       tail.unplacedPositions = undefined;
       return this.#appendAll(tail, operations, positions, order);
     }
-    return this.#stepBudget.left > 0;
+    return this.#stepBudget.remainingSteps > 0;
   }
 
   /** Verifies `order`, independently of the search that found it. */
@@ -115,14 +115,16 @@ export class Replay<S, I, O> {
     order: readonly number[],
   ): boolean {
     let lastCall = -Infinity;
-    let placed = 0;
+    let placedMask = 0;
     for (const at of order) {
-      if ((placed & (1 << at)) !== 0 || !this.#append(tail, operations[at]!, positions[at]!, lastCall))
+      if ((placedMask & (1 << at)) !== 0 || !this.#append(tail, operations[at]!, positions[at]!, lastCall))
         return false;
-      placed |= 1 << at;
+      placedMask |= 1 << at;
       lastCall = Math.max(lastCall, operations[at]!.call);
     }
-    return operations.every((operation, at) => (placed & (1 << at)) !== 0 || operation.return === Infinity);
+    return operations.every(
+      (operation, at) => (placedMask & (1 << at)) !== 0 || operation.return === Infinity,
+    );
   }
 
   /**

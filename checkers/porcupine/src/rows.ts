@@ -60,7 +60,7 @@ export function chunkOf(floats: Float64Array): Chunk {
 
 /** Initial and maximum number of rows per chunk, if the total is not known in advance. */
 const FIRST_CHUNK_ROWS = 8;
-const LARGEST_CHUNK = 1024;
+const MAX_CHUNK_ROWS = 1024;
 
 /** The rows as one numeric array per field. */
 export interface Columns {
@@ -180,7 +180,7 @@ export class Rows<S, I, O> {
   write(operation: Operation<I, O>): boolean {
     if (this.unsupportedKind !== NONE) return false;
     if (FLOATS_PER_ROW * this.#rowsInLastChunk === this.#floatColumns.length)
-      this.#startChunk(Math.min(2 * this.#chunkCapacity, LARGEST_CHUNK));
+      this.#startChunk(Math.min(2 * this.#chunkCapacity, MAX_CHUNK_ROWS));
     const { call, return: end } = operation;
     const float = FLOATS_PER_ROW * this.#rowsInLastChunk;
     this.#floatColumns[float] = call;
@@ -296,26 +296,32 @@ export class Rows<S, I, O> {
 
   /** Returns whether `step` agrees with the effect. Appends are checked later, when their linearization is verified. */
   #agreesWithStep(effect: NonUpdateEffect<S>, input: I, output: O | undefined): boolean {
-    const some = this.#sampleState;
+    const sampleState = this.#sampleState;
     switch (effect.kind) {
       case 'noop':
-        return this.#isLegalTransition(some, input, output, some);
+        return this.#isLegalTransition(sampleState, input, output, sampleState);
       case 'read':
         this.#sampleState = effect.state;
         return this.#isLegalTransition(effect.state, input, output, effect.state);
       case 'reject':
         if (this.#model.step(effect.state, input, output) !== ILLEGAL) return false;
-        return this.#equal(some, effect.state) || this.#isLegalTransition(some, input, output, some);
+        return (
+          this.#equal(sampleState, effect.state) ||
+          this.#isLegalTransition(sampleState, input, output, sampleState)
+        );
       case 'write':
         this.#sampleState = effect.state;
-        return this.#isLegalTransition(some, input, output, effect.state);
+        return this.#isLegalTransition(sampleState, input, output, effect.state);
       case 'cas':
         this.#sampleState = effect.to;
         return this.#isLegalTransition(effect.from, input, output, effect.to);
       case 'attempt':
         this.#sampleState = effect.to;
         if (!this.#isLegalTransition(effect.from, input, output, effect.to)) return false;
-        return this.#equal(some, effect.from) || this.#isLegalTransition(some, input, output, some);
+        return (
+          this.#equal(sampleState, effect.from) ||
+          this.#isLegalTransition(sampleState, input, output, sampleState)
+        );
     }
   }
 

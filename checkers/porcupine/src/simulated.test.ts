@@ -14,24 +14,40 @@ const APPEND_WEIGHTS = { get: 5, put: 2, cas: 1, append: 2, delete: 0 };
 const LONG_TIMEOUT = { timeout: 300_000 };
 
 const CASES: readonly (readonly [name: string, options: Omit<SimulationSettings, 'seed'>])[] = [
-  ['10 clients, 10 keys', { operations: 20_000, clients: 10, keys: 10, weights: PLAIN_WEIGHTS, unknown: 0 }],
+  [
+    '10 clients, 10 keys',
+    { operations: 20_000, clients: 10, keys: 10, weights: PLAIN_WEIGHTS, unknownOutcomeShare: 0 },
+  ],
   [
     '50 clients, 10 keys, unknown outcomes',
-    { operations: 20_000, clients: 50, keys: 10, weights: PLAIN_WEIGHTS, unknown: 0.05 },
+    { operations: 20_000, clients: 50, keys: 10, weights: PLAIN_WEIGHTS, unknownOutcomeShare: 0.05 },
   ],
   [
     '50 clients, 10 keys, unknown outcomes in bursts',
-    { operations: 20_000, clients: 50, keys: 10, weights: PLAIN_WEIGHTS, unknown: 0.05, bursts: true },
+    {
+      operations: 20_000,
+      clients: 50,
+      keys: 10,
+      weights: PLAIN_WEIGHTS,
+      unknownOutcomeShare: 0.05,
+      bursts: true,
+    },
   ],
   [
     '20 clients, 1 key, unknown outcomes',
-    { operations: 5000, clients: 20, keys: 1, weights: PLAIN_WEIGHTS, unknown: 0.05 },
+    { operations: 5000, clients: 20, keys: 1, weights: PLAIN_WEIGHTS, unknownOutcomeShare: 0.05 },
   ],
-  ['deletes', { operations: 10_000, clients: 20, keys: 10, weights: DELETE_WEIGHTS, unknown: 0.02 }],
-  ['appends', { operations: 10_000, clients: 20, keys: 10, weights: APPEND_WEIGHTS, unknown: 0.02 }],
+  [
+    'deletes',
+    { operations: 10_000, clients: 20, keys: 10, weights: DELETE_WEIGHTS, unknownOutcomeShare: 0.02 },
+  ],
+  [
+    'appends',
+    { operations: 10_000, clients: 20, keys: 10, weights: APPEND_WEIGHTS, unknownOutcomeShare: 0.02 },
+  ],
   [
     'few values',
-    { operations: 5000, clients: 10, keys: 5, weights: PLAIN_WEIGHTS, unknown: 0.02, values: 5 },
+    { operations: 5000, clients: 10, keys: 5, weights: PLAIN_WEIGHTS, unknownOutcomeShare: 0.02, values: 5 },
   ],
 ];
 
@@ -71,19 +87,19 @@ test('the cost of checking a chain of appends is linear in the appended data', (
     clients: 5,
     keys: 1,
     weights: APPEND_ONLY,
-    unknown: 0,
+    unknownOutcomeShare: 0,
   });
   expect(checkOperations(kv(), history, { timeout: 300_000, memory: 100_000_000 }).verdict).toBe('valid');
 });
 
-test('the benchmark line shows the verdict, the times and the memory', () => {
+test('a line of the linearizability benchmark shows the verdict, the times and the memory', () => {
   const history = simulate({
     seed: 1,
     operations: 10,
     clients: 2,
     keys: 1,
     weights: PLAIN_WEIGHTS,
-    unknown: 0,
+    unknownOutcomeShare: 0,
   });
   expect(measureCheck('tiny', history)).toMatch(
     /^tiny: +10 ops, 0 unknown +valid +\d+ ms +\d+ ms CPU +\+-?\d+ MB peak \d+ MB$/,

@@ -21,24 +21,24 @@ const get = (id: number, key?: string): KvOperation => ({
  * position.
  */
 function operationsInVisitOrder({ partitions, ...history }: Split<KvInput, KvOutput>): KvOperation[] {
-  const found: KvOperation[] = [];
+  const kvOperations: KvOperation[] = [];
   const reached = partitions.map(() => 0);
   inMemoryOrder({ partitions, ...history }, (operation, partition) => {
     const position = reached[partition]!++;
     if (partitions[partition]!.operations[position]!.id !== operation.id) throw new Error('another one');
-    found.push(operation);
+    kvOperations.push(operation);
   });
   expect(partitions.map(({ length }) => length)).toEqual(reached);
   expect(partitions.map(({ operations }) => operations.length)).toEqual(reached);
-  return found;
+  return kvOperations;
 }
 
 const keys = fc.array(fc.constantFrom('a', 'b', 'c', undefined), { maxLength: 30 });
 
 test('a history of a model with keys is partitioned by key, and its operations are iterated in history order', () => {
   fc.assert(
-    fc.property(keys, (drawn) => {
-      const history = drawn.map((key, id) => get(id, key));
+    fc.property(keys, (drawnKeys) => {
+      const history = drawnKeys.map((key, id) => get(id, key));
       const found = split(kv(), history).partitions;
       expect(found.map(({ label, operations }) => ({ label, operations }))).toEqual(partitionByKey(history));
       expect(operationsInVisitOrder(split(kv(), history))).toEqual(history);
@@ -49,24 +49,24 @@ test('a history of a model with keys is partitioned by key, and its operations a
 test("a history is split by the model's partition function, or is a single partition if there is none", () => {
   const history = ['a', 'b', 'a'].map((key, id) => get(id, key));
   const label = 'all but the first';
-  const own = { ...kv(), partition: () => [{ label, operations: history.slice(1) }] };
-  expect(split(own, history).partitions).toMatchObject([{ label, operations: history.slice(1) }]);
-  expect(operationsInVisitOrder(split(own, history))).toEqual(history.slice(1));
-  const { partition: _, ...whole } = kv();
-  expect(split(whole, history).partitions).toMatchObject([{ label: '', operations: history }]);
-  expect(operationsInVisitOrder(split(whole, history))).toEqual(history);
+  const customModel = { ...kv(), partition: () => [{ label, operations: history.slice(1) }] };
+  expect(split(customModel, history).partitions).toMatchObject([{ label, operations: history.slice(1) }]);
+  expect(operationsInVisitOrder(split(customModel, history))).toEqual(history.slice(1));
+  const { partition: _, ...unpartitionedModel } = kv();
+  expect(split(unpartitionedModel, history).partitions).toMatchObject([{ label: '', operations: history }]);
+  expect(operationsInVisitOrder(split(unpartitionedModel, history))).toEqual(history);
 });
 
 test('iterating over a history that was partitioned in advance yields each operation once', () => {
   const lengths = fc.array(fc.oneof(fc.nat(5), fc.nat(30_000)), { maxLength: 6 });
   fc.assert(
-    fc.property(lengths, (drawn) => {
-      const partitions = drawn.map((length, i) => ({
+    fc.property(lengths, (drawnLengths) => {
+      const partitions = drawnLengths.map((length, i) => ({
         label: `${i}`,
         operations: Array.from({ length }, (_, id) => get(id)),
       }));
       const found = operationsInVisitOrder(splitFromPartitions(partitions));
-      expect(found.length).toBe(drawn.reduce((sum, length) => sum + length, 0));
+      expect(found.length).toBe(drawnLengths.reduce((sum, length) => sum + length, 0));
     }),
     { numRuns: 20 },
   );

@@ -29,11 +29,11 @@ export class LazyPartition<I, O> implements Partition<I, O> {
   readonly #collectOperations: CollectOperations<I, O>;
   #operations: readonly Operation<I, O>[] | undefined;
 
-  constructor(label: string, length: number, position: number, bring: CollectOperations<I, O>) {
+  constructor(label: string, length: number, position: number, collectOperations: CollectOperations<I, O>) {
     this.label = label;
     this.length = length;
     this.#position = position;
-    this.#collectOperations = bring;
+    this.#collectOperations = collectOperations;
   }
 
   get operations(): readonly Operation<I, O>[] {
@@ -70,8 +70,8 @@ export function split<S, I, O>(model: Model<S, I, O>, operations: Operations<I, 
   if ((model.partition as unknown) === partitionByKey)
     return splitByKey(operations as Operations<{ readonly key?: string } & I, O>);
   if (!model.partition) {
-    const whole = splitByIndex(operations, [''], new Int32Array(operations.length));
-    return { ...whole, validators: new Validators([operations]) };
+    const singleSplit = splitByIndex(operations, [''], new Int32Array(operations.length));
+    return { ...singleSplit, validators: new Validators([operations]) };
   }
   validateOperations(operations);
   return interleavedSplit(model.partition(arrayOf(operations)));
@@ -114,8 +114,8 @@ export function splitByIndex<I, O>(
     if (Array.isArray(operations))
       return (brought ??= collectAllPartitions(operations, partitionOf, counts))[partition]!;
     positions ??= positionsOf(partitionOf, first);
-    const own = positions.subarray(first[partition]!, first[partition]! + counts[partition]!);
-    return Array.from(own, (position) => operations.at(position)!);
+    const partitionPositions = positions.subarray(first[partition]!, first[partition]! + counts[partition]!);
+    return Array.from(partitionPositions, (position) => operations.at(position)!);
   };
   const partitions = labels.map((label, i) => new LazyPartition(label, counts[i]!, i, bring));
   return { partitions, operations, partitionOf };
@@ -139,17 +139,18 @@ function collectAllPartitions<I, O>(
 const BATCH_SIZE = 32_768;
 
 /** Builds a `Split` if the memory order is unknown, assuming that all partitions grew at a steady rate. */
-function interleavedSplit<I, O>(given: readonly Partition<I, O>[]): Split<I, O> {
-  const counts = given.map(({ operations }) => operations.length);
-  const bring = (partition: number): readonly Operation<I, O>[] => given[partition]!.operations;
-  const partitions = given.map(({ label }, i) => new LazyPartition(label, counts[i]!, i, bring));
+function interleavedSplit<I, O>(givenPartitions: readonly Partition<I, O>[]): Split<I, O> {
+  const counts = givenPartitions.map(({ operations }) => operations.length);
+  const bring = (partition: number): readonly Operation<I, O>[] => givenPartitions[partition]!.operations;
+  const partitions = givenPartitions.map(({ label }, i) => new LazyPartition(label, counts[i]!, i, bring));
   const all = counts.reduce((sum, count) => sum + count, 0);
   const partitionOf = new Int32Array(all);
-  if (given.length === 1) return { partitions, operations: given[0]!.operations, partitionOf };
+  if (givenPartitions.length === 1)
+    return { partitions, operations: givenPartitions[0]!.operations, partitionOf };
   const inOrder: Operation<I, O>[] = [];
   const stretches = Math.ceil(all / BATCH_SIZE);
   for (let stretch = 0; stretch < stretches; stretch++) {
-    given.forEach(({ operations }, partition) => {
+    givenPartitions.forEach(({ operations }, partition) => {
       const begin = Math.floor((operations.length * stretch) / stretches);
       const end = Math.floor((operations.length * (stretch + 1)) / stretches);
       partitionOf.fill(partition, inOrder.length, inOrder.length + end - begin);

@@ -62,8 +62,8 @@ export class StateTable<S> {
   /** Returns the state's number, adding the state if new. A given `hash` must come from the table's hash function. */
   intern(state: S, hash = this.#hash(state)): number {
     const slot = this.#slotOf(state, hash);
-    const known = this.#slots[slot + 1]! - 1;
-    if (known !== ABSENT) return known;
+    const existing = this.#slots[slot + 1]! - 1;
+    if (existing !== ABSENT) return existing;
     const count = this.#states.push(state);
     this.#slots[slot] = hash;
     this.#slots[slot + 1] = count;
@@ -101,10 +101,10 @@ export class StateTable<S> {
  * different integers for the same state.
  */
 export function stateHasher<S>(model: Pick<Model<S>, 'equal' | 'hash'>): (state: S) => number {
-  const given = model.hash?.bind(model);
-  if (given) {
+  const modelHash = model.hash?.bind(model);
+  if (modelHash) {
     return (state) => {
-      const hash = given(state);
+      const hash = modelHash(state);
       return typeof hash === 'number' ? hash | 0 : extendHash(EMPTY_HASH, hash);
     };
   }
@@ -113,8 +113,8 @@ export function stateHasher<S>(model: Pick<Model<S>, 'equal' | 'hash'>): (state:
   // A Map gives 0 and -0 the same hash. `Object.is` then distinguishes them.
   const seen = new Map<S, number>();
   return (state) => {
-    const known = seen.get(state) ?? seen.size;
-    if (known === seen.size) seen.set(state, known);
-    return known;
+    const stateNumber = seen.get(state) ?? seen.size;
+    if (stateNumber === seen.size) seen.set(state, stateNumber);
+    return stateNumber;
   };
 }

@@ -23,22 +23,25 @@ export function decideInTimeSlices<Part>(
   decide: (part: Part, share: Budget) => TimeSliceOutcome,
 ): void {
   const half = budget.remainingMs / 2;
-  let late: Part[] = [];
+  let lateParts: Part[] = [];
   for (const [i, part] of parts.entries()) {
-    const { remainingMs: left } = budget;
+    const { remainingMs } = budget;
     const others = parts.length - i - 1;
-    const fair = others === 0 ? left : left / (2 * (others + 1));
-    const turn = decide(part, budget.subBudgetByTime(left > half ? Math.max(fair, MIN_TIME_SLICE_MS) : fair));
+    const fair = others === 0 ? remainingMs : remainingMs / (2 * (others + 1));
+    const turn = decide(
+      part,
+      budget.subBudgetByTime(remainingMs > half ? Math.max(fair, MIN_TIME_SLICE_MS) : fair),
+    );
     if (turn === 'enough') return;
-    if (turn === 'late') late.push(part);
+    if (turn === 'late') lateParts.push(part);
   }
-  while (late.length > 0 && !budget.isOver) {
-    const open = late;
-    late = [];
+  while (lateParts.length > 0 && !budget.isOver) {
+    const open = lateParts;
+    lateParts = [];
     for (const [i, part] of open.entries()) {
       const turn = decide(part, budget.subBudgetByTime(budget.remainingMs / (open.length - i)));
       if (turn === 'enough') return;
-      if (turn === 'late') late.push(part);
+      if (turn === 'late') lateParts.push(part);
     }
   }
 }

@@ -7,16 +7,16 @@ import { timeline } from './testing/timeline.ts';
 import { verifyRowLinearization } from './verify-rows.ts';
 import { verifyWitness } from './verify.ts';
 
-function columnsOf(operations: readonly Operation[]): { columns: Columns; initial: number } {
+function columnsOf(operations: readonly Operation[]): { columns: Columns; initialState: number } {
   const makeChunk = (count: number): ReturnType<typeof chunkOf> => chunkOf(new Float64Array(4 * count));
   const rows = new Rows(register(), { makeChunk });
   for (const operation of operations) if (!rows.write(operation as never)) throw new Error('is unfit');
-  return { columns: rows.columns(new Scratch(0)), initial: rows.initial };
+  return { columns: rows.columns(new Scratch(0)), initialState: rows.initial };
 }
 
 function verifyOrder(drawing: string, order: readonly number[]): unknown {
-  const { columns, initial } = columnsOf(timeline(drawing));
-  return verifyRowLinearization(columns, initial, Int32Array.from(order));
+  const { columns, initialState } = columnsOf(timeline(drawing));
+  return verifyRowLinearization(columns, initialState, Int32Array.from(order));
 }
 
 const WRITES_AND_A_READ = `write 1      |--|
@@ -71,10 +71,12 @@ test('the fast verifier of linearization orders agrees with stepping through the
   let right = 0;
   for (const drawing of drawings) {
     const operations = timeline(drawing);
-    const { columns, initial } = columnsOf(operations);
+    const { columns, initialState } = columnsOf(operations);
     for (const order of subsetPermutations(operations.length)) {
       const expected = verifyWitness(register(), operations as never, order) === undefined;
-      expect(verifyRowLinearization(columns, initial, Int32Array.from(order)) === undefined).toBe(expected);
+      expect(verifyRowLinearization(columns, initialState, Int32Array.from(order)) === undefined).toBe(
+        expected,
+      );
       if (expected) right++;
     }
   }
@@ -82,9 +84,9 @@ test('the fast verifier of linearization orders agrees with stepping through the
 });
 
 /** Returns all orderings of all subsets of the first `count` numbers. */
-function subsetPermutations(count: number, taken: readonly number[] = []): number[][] {
-  const longer: number[][] = [[...taken]];
+function subsetPermutations(count: number, prefix: readonly number[] = []): number[][] {
+  const longer: number[][] = [[...prefix]];
   for (let i = 0; i < count; i++)
-    if (!taken.includes(i)) longer.push(...subsetPermutations(count, [...taken, i]));
+    if (!prefix.includes(i)) longer.push(...subsetPermutations(count, [...prefix, i]));
   return longer;
 }

@@ -12,21 +12,23 @@ export function cycleName(
     : has(SESSION_EDGE)
       ? [', within sessions', '-process']
       : ['', ''];
-  const named = (name: string, adya: string): Pick<AnomalyText, 'name' | 'adya'> => ({
+  const anomalyNamed = (name: string, adya: string): Pick<AnomalyText, 'name' | 'adya'> => ({
     name: `${name}${suffix}`,
     adya: `${adya}${variant}`,
   });
   const misses = steps.filter(isAntiDependency);
   if (misses.length === 0)
-    return has(WRITE_READ) ? named('circular information flow', 'G1c') : named('write cycle', 'G0');
+    return has(WRITE_READ)
+      ? anomalyNamed('circular information flow', 'G1c')
+      : anomalyNamed('write cycle', 'G0');
   if (misses.length === 1) {
     const isUpdate =
       steps.length === 2 && has(WRITE_WRITE) && steps.every(({ key }) => key === misses[0]!.key);
-    if (isUpdate) return named('lost update', 'P4');
-    return named(suffix === '' ? 'read skew' : 'stale read', 'G-single');
+    if (isUpdate) return anomalyNamed('lost update', 'P4');
+    return anomalyNamed(suffix === '' ? 'read skew' : 'stale read', 'G-single');
   }
   const isAdjacent = steps.some(
     (step, at) => isAntiDependency(step) && isAntiDependency(steps[(at + 1) % steps.length]!),
   );
-  return named(isAdjacent ? 'write skew' : 'long fork', 'G2-item');
+  return anomalyNamed(isAdjacent ? 'write skew' : 'long fork', 'G2-item');
 }

@@ -34,15 +34,15 @@ export function stepsOf(
     sources.findIndex((node) => node < length),
   );
   const steps: CycleStep[] = [];
-  let open: CycleStep | undefined;
+  let openStep: CycleStep | undefined;
   for (let at = 0; at < edges.length; at++) {
     const place = edges[(start + at) % edges.length]!;
     const from = sources[(start + at) % edges.length]!;
     const element = graph.element(place);
-    open ??= { from, to: from, kind: graph.kind(place), element, key: -1 };
+    openStep ??= { from, to: from, kind: graph.kind(place), element, key: -1 };
     if (graph.to(place) >= length) continue;
-    steps.push({ ...open, to: graph.to(place), key: element < 0 ? -1 : elementKeys.at(element) });
-    open = undefined;
+    steps.push({ ...openStep, to: graph.to(place), key: element < 0 ? -1 : elementKeys.at(element) });
+    openStep = undefined;
   }
   return steps;
 }
@@ -75,7 +75,7 @@ function mergeTwoSteps(
 ): CycleStep | undefined {
   if (one.kind === SESSION_EDGE && next.kind === SESSION_EDGE) return { ...one, to: next.to };
   if (one.key < 0 || one.key !== next.key) return undefined;
-  const { elements, unread } = lines[one.key]!;
+  const { elements, unreadWriters } = lines[one.key]!;
   if (next.kind === WRITE_READ && one.kind === WRITE_WRITE) {
     // A read that contains an element also contains all elements that were appended before it.
     const element = elements.findLast((element) => writers.at(element) === one.from)!;
@@ -85,7 +85,7 @@ function mergeTwoSteps(
   const start = elements.findIndex((element) => writers.at(element) === one.from);
   const end = elements.findLastIndex((element) => writers.at(element) === next.to);
   // In a write cycle, the middle transaction's appends may come both before and after those of the other two.
-  if (one.kind === WRITE_WRITE && end <= start && !unread.includes(next.to)) return undefined;
+  if (one.kind === WRITE_WRITE && end <= start && !unreadWriters.includes(next.to)) return undefined;
   // A read that lacks an element also lacks all elements that were appended after it.
   const element = elements.find((element) => writers.at(element) === next.to) ?? -1;
   return { ...one, to: next.to, element };

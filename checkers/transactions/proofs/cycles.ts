@@ -13,41 +13,45 @@ import { findLostElements, lossSentences, type LostElements } from './lost.ts';
 type CycleProof = Extract<Proof, { kind: 'cycle' | 'lack' }>;
 
 /** Returns the steps of the cycle, and labels its transactions. */
-export function cycleSteps(cast: ProofLabels, proof: CycleProof): readonly CycleStep[] {
-  const { recording } = cast;
+export function cycleSteps(labels: ProofLabels, proof: CycleProof): readonly CycleStep[] {
+  const { recording } = labels;
   const { dependencies } = proof;
-  const path = stepsOf(recording, dependencies, proof.kind === 'cycle' ? proof.edges : proof.lack.path);
+  const path = stepsOf(
+    recording,
+    dependencies,
+    proof.kind === 'cycle' ? proof.edges : proof.missedAppend.path,
+  );
   if (proof.kind === 'lack') {
-    const { reader, key, element } = proof.lack;
+    const { reader, key, element } = proof.missedAppend;
     path.push({ from: reader, to: path[0]!.from, kind: READ_WRITE, element, key });
   }
   const steps = mergeSteps(recording, dependencies, path).map((step) =>
-    isAntiDependency(step) ? withMissedElement(cast, dependencies, step) : step,
+    isAntiDependency(step) ? withMissedElement(labels, dependencies, step) : step,
   );
   // Label the cycle first, so that the reads which show the order of appends come last in the table.
-  for (const { from } of steps) cast.label(from);
+  for (const { from } of steps) labels.label(from);
   return steps;
 }
 
-export function describeCycle(cast: ProofLabels, proof: CycleProof): AnomalyText {
-  const steps = cycleSteps(cast, proof);
-  const described = steps.map((step) => describeStep(cast, proof.dependencies, step));
-  const lost = underlyingLoss(cast, steps);
+export function describeCycle(labels: ProofLabels, proof: CycleProof): AnomalyText {
+  const steps = cycleSteps(labels, proof);
+  const described = steps.map((step) => describeStep(labels, proof.dependencies, step));
+  const lost = underlyingLoss(labels, steps);
   return {
     ...cycleName(steps),
     ...(lost && { title: LOST_APPEND }),
     sentences: [
       ...described.map(({ sentence }) => sentence),
       CYCLE_SENTENCE,
-      ...(lost ? lossSentences(cast, lost.loss, lost.element) : []),
+      ...(lost ? lossSentences(labels, lost.loss, lost.element) : []),
     ],
-    circle: steps.map(({ from }, at) => ({ transaction: cast.row(from), before: described[at]!.caption })),
+    circle: steps.map(({ from }, at) => ({ transaction: labels.row(from), before: described[at]!.caption })),
   };
 }
 
 /** Fills in the element that a read missed. The dependency graph does not store it if no read returned that append. */
 function withMissedElement(
-  cast: ProofLabels,
+  labels: ProofLabels,
   { versionOrders, externalReads }: Dependencies,
   step: CycleStep,
 ): CycleStep {
@@ -55,10 +59,11 @@ function withMissedElement(
   const key =
     step.key >= 0
       ? step.key
-      : externalReads.find((read) => read.reader === from && versionOrders[read.key]!.unread.includes(to))!
-          .key;
-  const reads = cast.reads(from, key);
-  const candidates = [...(step.element < 0 ? [] : [step.element]), ...cast.writes(to, key)];
+      : externalReads.find(
+          (read) => read.reader === from && versionOrders[read.key]!.unreadWriters.includes(to),
+        )!.key;
+  const reads = labels.reads(from, key);
+  const candidates = [...(step.element < 0 ? [] : [step.element]), ...labels.writes(to, key)];
   const element = candidates.find((one) => reads.some(({ elements }) => !elements.includes(one)));
   return { ...step, key, element: element ?? candidates[0]! };
 }
@@ -70,23 +75,23 @@ export interface StepDescription {
 }
 
 export function describeStep(
-  cast: ProofLabels,
+  labels: ProofLabels,
   dependencies: Dependencies,
   step: CycleStep,
 ): StepDescription {
   const { from, to, kind, element, key } = step;
-  const { begins, ends } = cast.recording;
-  const [one, other] = [cast.label(from), cast.label(to)];
+  const { begins, ends } = labels.recording;
+  const [one, other] = [labels.label(from), labels.label(to)];
   switch (kind) {
     case WRITE_WRITE:
       return {
-        sentence: appendOrder(cast, dependencies, step),
-        caption: `appended to ${cast.key(key)} before`,
+        sentence: appendOrder(labels, dependencies, step),
+        caption: `appended to ${labels.key(key)} before`,
       };
     case WRITE_READ:
       return {
-        sentence: `${other} read ${cast.value(element)} from ${cast.key(key)}, which ${one} appended, so ${other} came after ${one}.`,
-        caption: `its ${cast.value(element)} in ${cast.key(key)} was read by`,
+        sentence: `${other} read ${labels.value(element)} from ${labels.key(key)}, which ${one} appended, so ${other} came after ${one}.`,
+        caption: `its ${labels.value(element)} in ${labels.key(key)} was read by`,
       };
     case SESSION_EDGE:
       return {
@@ -100,29 +105,29 @@ export function describeStep(
       };
     default:
       return {
-        sentence: `${one} read ${cast.key(key)} without ${cast.value(element)}, which ${other} appended, so ${one} came before ${other}.`,
-        caption: `read ${cast.key(key)} without ${cast.value(element)} of`,
+        sentence: `${one} read ${labels.key(key)} without ${labels.value(element)}, which ${other} appended, so ${one} came before ${other}.`,
+        caption: `read ${labels.key(key)} without ${labels.value(element)} of`,
       };
   }
 }
 
 /** Cites the read that shows the order of two appends. */
 function appendOrder(
-  cast: ProofLabels,
+  labels: ProofLabels,
   { appendPositions }: Dependencies,
   { from, to, key }: CycleStep,
 ): string {
   const position = (element: number): number =>
     appendPositions[element]! < 0 ? Infinity : appendPositions[element]!;
-  const earlier = cast.writes(from, key).reduce((a, b) => (position(b) < position(a) ? b : a));
-  const later = cast.writes(to, key).find((element) => position(element) > position(earlier))!;
+  const earlier = labels.writes(from, key).reduce((a, b) => (position(b) < position(a) ? b : a));
+  const later = labels.writes(to, key).find((element) => position(element) > position(earlier))!;
   const isRead = position(later) < Infinity;
-  const { reader } = cast.findRead(key, ({ elements }) => {
+  const { reader } = labels.findRead(key, ({ elements }) => {
     const [first, second] = [elements.indexOf(earlier), elements.lastIndexOf(later)];
     return first >= 0 && (isRead ? second > first : second < 0);
   })!;
-  const [one, other, at] = [cast.label(from), cast.label(to), cast.key(key)];
-  return `${cast.label(reader)} read ${at} with ${one}'s ${cast.value(earlier)} ${isRead ? 'before' : 'and without'} ${other}'s ${cast.value(later)}, so ${one} appended to ${at} before ${other}.`;
+  const [one, other, at] = [labels.label(from), labels.label(to), labels.key(key)];
+  return `${labels.label(reader)} read ${at} with ${one}'s ${labels.value(earlier)} ${isRead ? 'before' : 'and without'} ${other}'s ${labels.value(later)}, so ${one} appended to ${at} before ${other}.`;
 }
 
 /**
@@ -130,20 +135,20 @@ function appendOrder(
  * read is a final read or follows a crash of the acknowledging node.
  */
 function underlyingLoss(
-  cast: ProofLabels,
+  labels: ProofLabels,
   steps: readonly CycleStep[],
 ): { loss: LostElements; element: number } | undefined {
   const [miss, ...others] = steps.filter(isAntiDependency);
   if (miss === undefined || others.length > 0) return undefined;
-  const { begins, ends } = cast.recording;
-  const loss = findLostElements(cast, miss.key);
+  const { begins, ends } = labels.recording;
+  const loss = findLostElements(labels, miss.key);
   if (!loss?.elements.includes(miss.element) || ends.at(miss.to) > begins.at(miss.from)) return undefined;
-  const { faults, finalReads = Infinity } = cast.evidence;
-  const node = cast.timing(miss.to).node ?? undefined;
+  const { faults, finalReads = Infinity } = labels.evidence;
+  const node = labels.timing(miss.to).node ?? undefined;
   const crash = firstStopBetween(faults, node, ends.at(miss.to), ends.at(miss.from));
-  const isLost = crash !== undefined || begins.at(loss.last.reader) > finalReads;
+  const isLost = crash !== undefined || begins.at(loss.lastRead.reader) > finalReads;
   const seenLater = (): boolean =>
-    cast.findRead(
+    labels.findRead(
       miss.key,
       ({ reader, elements }) => begins.at(reader) > begins.at(miss.from) && elements.includes(miss.element),
     ) !== undefined;

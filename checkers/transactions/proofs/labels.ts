@@ -78,9 +78,9 @@ export class ProofLabels {
 
   /** Returns the steps of a transaction, optionally only those on one key. Only committed transactions have reads. */
   accesses(transaction: number, onKey?: number): readonly KeyAccess[] {
-    const { firstSteps: firsts, stepKeys, stepValues } = this.recording;
+    const { firstSteps, stepKeys, stepValues } = this.recording;
     const accesses: KeyAccess[] = [];
-    for (let step = firsts.at(transaction); stepKeys.at(step) >= 0; step++) {
+    for (let step = firstSteps.at(transaction); stepKeys.at(step) >= 0; step++) {
       const [key, value] = [stepKeys.at(step), stepValues.at(step)];
       if (onKey !== undefined && key !== onKey) continue;
       accesses.push(
@@ -137,10 +137,10 @@ export class ProofLabels {
   }
 
   #readResult(key: number, read: number): readonly number[] {
-    const { reads, irregularLists: odd, keys, isOfRegisters } = this.recording;
+    const { reads, irregularLists, keys, isOfRegisters } = this.recording;
     const length = reads.at(read);
     if (isOfRegisters) return length === 0 ? [] : [length - 1];
-    return length < 0 ? odd[-1 - length]! : keys[key]!.longestElements.slice(0, length);
+    return length < 0 ? irregularLists[-1 - length]! : keys[key]!.longestElements.slice(0, length);
   }
 
   /** `[1 2 3]`, or with omitted runs: `[12 more, 13 14]`. */

@@ -14,104 +14,108 @@ type UnnamedAnomalyText = Omit<AnomalyText, 'name'>;
 
 const TIMEOUT_HINT = 'If a transaction that timed out was recorded as fail, record it as info.';
 
-export function describeMisread(cast: ProofLabels, misread: ReadAnomaly): AnomalyText {
-  return { name: misread.name, ...DESCRIBE_BY_ANOMALY[misread.name](cast, misread) };
+export function describeMisread(labels: ProofLabels, misread: ReadAnomaly): AnomalyText {
+  return { name: misread.name, ...DESCRIBE_BY_ANOMALY[misread.name](labels, misread) };
 }
 
 const DESCRIBE_BY_ANOMALY: {
-  readonly [name in ReadAnomaly['name']]: (cast: ProofLabels, misread: ReadAnomaly) => UnnamedAnomalyText;
+  readonly [name in ReadAnomaly['name']]: (labels: ProofLabels, misread: ReadAnomaly) => UnnamedAnomalyText;
 } = {
-  'garbage read'(cast, { reader, key, element }) {
+  'garbage read'(labels, { reader, key, element }) {
     const found =
-      reader >= 0 ? reader : cast.findRead(key, ({ elements }) => elements.includes(element))!.reader;
-    const sentence = `${cast.label(found)} read ${cast.value(element)} from ${cast.key(key)}, and no transaction ${writeVerb(cast)} that value to ${cast.key(key)}.`;
+      reader >= 0 ? reader : labels.findRead(key, ({ elements }) => elements.includes(element))!.reader;
+    const sentence = `${labels.label(found)} read ${labels.value(element)} from ${labels.key(key)}, and no transaction ${writeVerb(labels)} that value to ${labels.key(key)}.`;
     // A zero or empty value may come from the client: a lookup in a Go map or a default dictionary returns one for a
     // missing key.
-    const isDefault = cast.recording.isOfRegisters && ['0', '-1', '""', '[]'].includes(cast.value(element));
+    const isDefault =
+      labels.recording.isOfRegisters && ['0', '-1', '""', '[]'].includes(labels.value(element));
     const hint = isDefault ? ['A key that was never written reads `null`.'] : [];
-    return { sentences: [sentence, ...hint, ...typeHint(cast, key, element)] };
+    return { sentences: [sentence, ...hint, ...typeHint(labels, key, element)] };
   },
 
-  'initial value lost': (cast, { reader, key }) => ({
+  'initial value lost': (labels, { reader, key }) => ({
     sentences: [
-      `${cast.label(reader)} read a list from ${cast.key(key)} that does not start with the initial value ${displayValue(cast.recording.keys[key]!.initialValue)}.`,
+      `${labels.label(reader)} read a list from ${labels.key(key)} that does not start with the initial value ${displayValue(labels.recording.keys[key]!.initialValue)}.`,
     ],
   }),
 
-  'duplicate element'(cast, { key, element }) {
+  'duplicate element'(labels, { key, element }) {
     const countIn = ({ elements }: ListRead): number => elements.filter((other) => other === element).length;
-    const read = cast.findRead(key, (one) => countIn(one) > 1)!;
-    const seen = `${cast.label(read.reader)} read ${cast.value(element)} from ${cast.key(key)} ${formatTimes(countIn(read))}`;
-    const writer = cast.recording.writers.at(element);
-    const appended = writer < 0 ? 'no transaction appended it' : `${cast.label(writer)} appended it once`;
+    const read = labels.findRead(key, (one) => countIn(one) > 1)!;
+    const seen = `${labels.label(read.reader)} read ${labels.value(element)} from ${labels.key(key)} ${formatTimes(countIn(read))}`;
+    const writer = labels.recording.writers.at(element);
+    const appended = writer < 0 ? 'no transaction appended it' : `${labels.label(writer)} appended it once`;
     return { sentences: [`${seen}, and ${appended}.`] };
   },
 
-  'incompatible order': (cast, misread) =>
-    misread.other < 0 ? reorderedAppends(cast, misread) : divergentReads(cast, misread),
+  'incompatible order': (labels, misread) =>
+    misread.other < 0 ? reorderedAppends(labels, misread) : divergentReads(labels, misread),
 
-  'aborted read': (cast, { reader, key, element, other }) => ({
+  'aborted read': (labels, { reader, key, element, other }) => ({
     adya: 'G1a',
     sentences: [
-      `${cast.label(reader)} read ${cast.value(element)} from ${cast.key(key)}, which ${cast.label(other)} ${writeVerb(cast)}, and ${cast.label(other)} failed.`,
+      `${labels.label(reader)} read ${labels.value(element)} from ${labels.key(key)}, which ${labels.label(other)} ${writeVerb(labels)}, and ${labels.label(other)} failed.`,
       TIMEOUT_HINT,
     ],
   }),
 
-  'intermediate read'(cast, { reader, key, element, other }) {
-    const [who, writer, at] = [cast.label(reader), cast.label(other), cast.key(key)];
-    const writes = cast.writes(other, key);
-    const next = cast.value(writes[writes.indexOf(element) + 1]!);
-    const sentence = cast.recording.isOfRegisters
-      ? `${who} read ${cast.value(element)} from ${at}, which ${writer} wrote and then replaced with ${next} before it committed.`
-      : `${who} read ${cast.value(element)} from ${at} without ${next} next to it, although ${writer} appended both.`;
+  'intermediate read'(labels, { reader, key, element, other }) {
+    const [readerLabel, writer, at] = [labels.label(reader), labels.label(other), labels.key(key)];
+    const writes = labels.writes(other, key);
+    const next = labels.value(writes[writes.indexOf(element) + 1]!);
+    const sentence = labels.recording.isOfRegisters
+      ? `${readerLabel} read ${labels.value(element)} from ${at}, which ${writer} wrote and then replaced with ${next} before it committed.`
+      : `${readerLabel} read ${labels.value(element)} from ${at} without ${next} next to it, although ${writer} appended both.`;
     return { adya: 'G1b', sentences: [sentence] };
   },
 
-  'future read': (cast, { reader, key, element }) => ({
+  'future read': (labels, { reader, key, element }) => ({
     sentences: [
-      `${cast.label(reader)} read ${cast.value(element)} from ${cast.key(key)} before it ${writeVerb(cast)} that value itself.`,
+      `${labels.label(reader)} read ${labels.value(element)} from ${labels.key(key)} before it ${writeVerb(labels)} that value itself.`,
     ],
   }),
 
   internal: describeInternalAnomaly,
 
-  'fractured read'(cast, { reader, key, element, other }) {
-    const { writers, elementKeys } = cast.recording;
-    const seen = cast
+  'fractured read'(labels, { reader, key, element, other }) {
+    const { writers, elementKeys } = labels.recording;
+    const seen = labels
       .accesses(reader)
       .flatMap((access) => (access.isRead ? access.elements : []))
       .find((one) => one !== element && writers.at(one) === other)!;
-    const [who, writer] = [cast.label(reader), cast.label(other)];
+    const [readerLabel, writer] = [labels.label(reader), labels.label(other)];
     return {
       adya: 'G-single',
       sentences: [
-        `${who} read ${cast.value(seen)} from ${cast.key(elementKeys.at(seen))}, which ${writer} appended.`,
-        `${who} read ${cast.key(key)} without ${cast.value(element)}, which ${writer} appended too.`,
+        `${readerLabel} read ${labels.value(seen)} from ${labels.key(elementKeys.at(seen))}, which ${writer} appended.`,
+        `${readerLabel} read ${labels.key(key)} without ${labels.value(element)}, which ${writer} appended too.`,
       ],
     };
   },
 
-  'non-monotonic view'(cast, { reader, key, element, other, seen = element }) {
-    const { elementKeys, isOfRegisters } = cast.recording;
-    const [who, writer, at] = [cast.label(reader), cast.label(other), cast.key(key)];
-    const source = `${writer} ${writeVerb(cast)}${seen === element ? '' : ' too'}`;
+  'non-monotonic view'(labels, { reader, key, element, other, seen = element }) {
+    const { elementKeys, isOfRegisters } = labels.recording;
+    const [readerLabel, writer, at] = [labels.label(reader), labels.label(other), labels.key(key)];
+    const source = `${writer} ${writeVerb(labels)}${seen === element ? '' : ' too'}`;
     return {
       adya: 'OTV',
       sentences: [
-        `${who} read ${cast.value(seen)} from ${cast.key(elementKeys.at(seen))}, which ${writer} ${writeVerb(cast)}.`,
+        `${readerLabel} read ${labels.value(seen)} from ${labels.key(elementKeys.at(seen))}, which ${writer} ${writeVerb(labels)}.`,
         isOfRegisters
-          ? `Later, ${who} read a value of ${at} from before ${cast.value(element)}, which ${source}.`
-          : `Later, ${who} read ${at} without ${cast.value(element)}, which ${source}.`,
+          ? `Later, ${readerLabel} read a value of ${at} from before ${labels.value(element)}, which ${source}.`
+          : `Later, ${readerLabel} read ${at} without ${labels.value(element)}, which ${source}.`,
       ],
     };
   },
 
-  'lost update'(cast, { reader, key, element, other }) {
-    const [both, at] = [`${cast.label(other)} and ${cast.label(reader)} both read`, cast.key(key)];
-    const sentence = cast.recording.isOfRegisters
-      ? `${both} ${element < 0 ? 'null' : cast.value(element)} from ${at}, and both wrote to it.`
-      : `${both} the same ${at}, and both appended to it.`;
+  'lost update'(labels, { reader, key, element, other }) {
+    const [bothReadText, at] = [
+      `${labels.label(other)} and ${labels.label(reader)} both read`,
+      labels.key(key),
+    ];
+    const sentence = labels.recording.isOfRegisters
+      ? `${bothReadText} ${element < 0 ? 'null' : labels.value(element)} from ${at}, and both wrote to it.`
+      : `${bothReadText} the same ${at}, and both appended to it.`;
     return { adya: 'P4', sentences: [sentence] };
   },
 };
@@ -122,24 +126,24 @@ function writeVerb({ recording }: ProofLabels): string {
 
 /** One transaction's appends to a key were read in another order, or the later one without the earlier one. */
 function reorderedAppends(
-  cast: ProofLabels,
+  labels: ProofLabels,
   { reader: writer, key, element }: ReadAnomaly,
 ): UnnamedAnomalyText {
-  const writes = cast.writes(writer, key);
+  const writes = labels.writes(writer, key);
   const earlier = writes[writes.indexOf(element) - 1]!;
-  const appended = `${cast.label(writer)} appended ${cast.value(earlier)} and then ${cast.value(element)} to ${cast.key(key)}.`;
-  const { reader, elements } = cast.findRead(key, (read) => {
+  const appended = `${labels.label(writer)} appended ${labels.value(earlier)} and then ${labels.value(element)} to ${labels.key(key)}.`;
+  const { reader, elements } = labels.findRead(key, (read) => {
     const [first, second] = [read.elements.lastIndexOf(earlier), read.elements.indexOf(element)];
     return second >= 0 && (first < 0 || first > second);
   })!;
-  const how = elements.includes(earlier) ? 'before' : 'without';
-  const seen = `${cast.label(reader)} read ${cast.key(key)} with ${cast.value(element)} ${how} ${cast.value(earlier)}.`;
+  const preposition = elements.includes(earlier) ? 'before' : 'without';
+  const seen = `${labels.label(reader)} read ${labels.key(key)} with ${labels.value(element)} ${preposition} ${labels.value(earlier)}.`;
   return { sentences: [appended, seen] };
 }
 
 /** Two reads of a list, neither of which is a prefix of the other. */
-function divergentReads(cast: ProofLabels, { reader, key }: ReadAnomaly): UnnamedAnomalyText {
-  const { writers, outcomes } = cast.recording;
+function divergentReads(labels: ProofLabels, { reader, key }: ReadAnomaly): UnnamedAnomalyText {
+  const { writers, outcomes } = labels.recording;
   // Elements of failed transactions are a separate anomaly, and do not count towards the order.
   const ordered = ({ elements }: ListRead): readonly number[] =>
     elements.filter((element) => writers.at(element) < 0 || outcomes.at(writers.at(element)) !== FAILED);
@@ -150,31 +154,31 @@ function divergentReads(cast: ProofLabels, { reader, key }: ReadAnomaly): Unname
   };
   const fork = (one: ListRead, other: ListRead): string => {
     const [a, b] = forkOf(one, other)!;
-    return `${cast.label(one.reader)} read ${cast.value(a)} at the position in ${cast.key(key)} where ${cast.label(other.reader)} read ${cast.value(b)}. Appends never change earlier elements, so both reads cannot be right.`;
+    return `${labels.label(one.reader)} read ${labels.value(a)} at the position in ${labels.key(key)} where ${labels.label(other.reader)} read ${labels.value(b)}. Appends never change earlier elements, so both reads cannot be right.`;
   };
-  const loss = findLostElements(cast, key);
+  const loss = findLostElements(labels, key);
   if (loss !== undefined) {
     const lost = new Set(loss.elements);
     const lostIn = (read: ListRead): number | undefined => read.elements.find((element) => lost.has(element));
-    const earlier = cast.findRead(
+    const earlier = labels.findRead(
       key,
-      (read) => lostIn(read) !== undefined && forkOf(read, loss.last) !== undefined,
+      (read) => lostIn(read) !== undefined && forkOf(read, loss.lastRead) !== undefined,
     );
     if (earlier !== undefined) {
-      const sentences = lossSentences(cast, loss, lostIn(earlier)!, earlier);
-      return { title: LOST_APPEND, sentences: [...sentences, fork(earlier, loss.last)] };
+      const sentences = lossSentences(labels, loss, lostIn(earlier)!, earlier);
+      return { title: LOST_APPEND, sentences: [...sentences, fork(earlier, loss.lastRead)] };
     }
   }
-  for (const read of cast.reads(reader, key)) {
-    const other = cast.findRead(key, (candidate) => forkOf(read, candidate) !== undefined);
+  for (const read of labels.reads(reader, key)) {
+    const other = labels.findRead(key, (candidate) => forkOf(read, candidate) !== undefined);
     if (other !== undefined) return { sentences: [fork(read, other)] };
   }
-  throw new Error(`no read of ${cast.key(key)} contradicts the read that was reported as incompatible`);
+  throw new Error(`no read of ${labels.key(key)} contradicts the read that was reported as incompatible`);
 }
 
 /** Points out a written value that differs from the one read only in type, such as `1` and `"1"`. */
-function typeHint(cast: ProofLabels, key: number, element: number): readonly string[] {
-  const { values, elementKeys, writers } = cast.recording;
+function typeHint(labels: ProofLabels, key: number, element: number): readonly string[] {
+  const { values, elementKeys, writers } = labels.recording;
   const read = values[element]!;
   const twin = values.findIndex(
     (value, other) =>
@@ -182,7 +186,7 @@ function typeHint(cast: ProofLabels, key: number, element: number): readonly str
   );
   if (twin < 0) return [];
   return [
-    `${cast.label(writers.at(twin))} ${writeVerb(cast)} ${cast.value(twin)}, which is ${typeOf(values[twin]!)} and not ${typeOf(read)}. If they are meant to be equal, the client must return the type that it wrote.`,
+    `${labels.label(writers.at(twin))} ${writeVerb(labels)} ${labels.value(twin)}, which is ${typeOf(values[twin]!)} and not ${typeOf(read)}. If they are meant to be equal, the client must return the type that it wrote.`,
   ];
 }
 

@@ -10,24 +10,24 @@ import { cycleName } from './cycle-names.ts';
 import { cycleSteps, describeStep } from './cycles.ts';
 import { formatTimes } from '../../wording.ts';
 
-export function describePredicateProof(cast: ProofLabels, proof: Proof): AnomalyText {
+export function describePredicateProof(labels: ProofLabels, proof: Proof): AnomalyText {
   if (proof.kind === 'misread')
-    return { name: proof.misread.name, ...describePredicateMisread(cast, proof.misread) };
+    return { name: proof.misread.name, ...describePredicateMisread(labels, proof.misread) };
   if (proof.kind !== 'cycle' && proof.kind !== 'lack')
     throw new Error(`predicates have no proof of kind ${proof.kind}`);
-  const steps = cycleSteps(cast, proof);
+  const steps = cycleSteps(labels, proof);
   const described = steps.map((step) => {
     if (step.kind === SESSION_EDGE || step.kind === TIME_EDGE)
-      return describeStep(cast, proof.dependencies, step);
-    const [one, other] = [cast.label(step.from), cast.label(step.to)];
-    const [group, row] = parseRowKey(cast.key(step.key));
+      return describeStep(labels, proof.dependencies, step);
+    const [one, other] = [labels.label(step.from), labels.label(step.to)];
+    const [group, row] = parseRowKey(labels.key(step.key));
     return step.kind === WRITE_READ
       ? {
-          sentence: `${describeSelect(cast, step.to, step.key, 'with')}, which ${one} inserted, so ${other} came after ${one}.`,
+          sentence: `${describeSelect(labels, step.to, step.key, 'with')}, which ${one} inserted, so ${other} came after ${one}.`,
           caption: `its row ${row} of ${group} was selected by`,
         }
       : {
-          sentence: `${describeSelect(cast, step.from, step.key, 'without')}, which ${other} inserted (phantom), so ${one} came before ${other}.`,
+          sentence: `${describeSelect(labels, step.from, step.key, 'without')}, which ${other} inserted (phantom), so ${one} came before ${other}.`,
           caption: `selected ${group} without row ${row} of`,
         };
   });
@@ -36,55 +36,60 @@ export function describePredicateProof(cast: ProofLabels, proof: Proof): Anomaly
     name,
     adya: adya!.replace('G2-item', 'G2'),
     sentences: [...described.map(({ sentence }) => sentence), CYCLE_SENTENCE],
-    circle: steps.map(({ from }, at) => ({ transaction: cast.row(from), before: described[at]!.caption })),
+    circle: steps.map(({ from }, at) => ({ transaction: labels.row(from), before: described[at]!.caption })),
   };
 }
 
 /** Describes whether a select returned a row, such as `T1 selected k3 without row 2`. */
-function describeSelect(cast: ProofLabels, reader: number, key: number, how: 'with' | 'without'): string {
-  const [group, row] = parseRowKey(cast.key(key));
-  return `${cast.label(reader)} selected ${group} ${how} row ${row}`;
+function describeSelect(
+  labels: ProofLabels,
+  reader: number,
+  key: number,
+  preposition: 'with' | 'without',
+): string {
+  const [group, row] = parseRowKey(labels.key(key));
+  return `${labels.label(reader)} selected ${group} ${preposition} row ${row}`;
 }
 
 function describePredicateMisread(
-  cast: ProofLabels,
+  labels: ProofLabels,
   { name, key, element, other, ...misread }: ReadAnomaly,
 ): Omit<AnomalyText, 'name'> {
-  const { writers, elementKeys } = cast.recording;
-  const enough = name === 'duplicate element' ? 2 : 1;
+  const { writers, elementKeys } = labels.recording;
+  const minOccurrences = name === 'duplicate element' ? 2 : 1;
   const reader =
     misread.reader >= 0
       ? misread.reader
-      : cast.findRead(key, ({ elements }) => elements.length >= enough)!.reader;
-  const withRow = describeSelect(cast, reader, key, 'with');
-  const withoutRow = describeSelect(cast, reader, key, 'without');
+      : labels.findRead(key, ({ elements }) => elements.length >= minOccurrences)!.reader;
+  const withRow = describeSelect(labels, reader, key, 'with');
+  const withoutRow = describeSelect(labels, reader, key, 'without');
   switch (name) {
     case 'aborted read':
       return {
         adya: 'G1a',
-        sentences: [`${withRow}, which ${cast.label(other)} inserted, and ${cast.label(other)} failed.`],
+        sentences: [`${withRow}, which ${labels.label(other)} inserted, and ${labels.label(other)} failed.`],
       };
     case 'future read':
       return { sentences: [`${withRow} before it inserted that row itself.`] };
     case 'fractured read':
     case 'non-monotonic view': {
-      const elements = cast.accesses(reader).flatMap((access) => (access.isRead ? access.elements : []));
+      const elements = labels.accesses(reader).flatMap((access) => (access.isRead ? access.elements : []));
       const seen = misread.seen ?? elements.find((one) => one !== element && writers.at(one) === other)!;
       const isLater = name === 'non-monotonic view';
       return {
         adya: isLater ? 'OTV' : 'G-single',
         sentences: [
-          `${describeSelect(cast, reader, elementKeys.at(seen), 'with')}, which ${cast.label(other)} inserted.`,
-          `${isLater ? 'Later, ' : ''}${withoutRow}, which ${cast.label(other)} inserted${seen === element ? '' : ' too'}.`,
+          `${describeSelect(labels, reader, elementKeys.at(seen), 'with')}, which ${labels.label(other)} inserted.`,
+          `${isLater ? 'Later, ' : ''}${withoutRow}, which ${labels.label(other)} inserted${seen === element ? '' : ' too'}.`,
         ],
       };
     }
     case 'internal': {
-      const accesses = cast.accesses(reader, key);
+      const accesses = labels.accesses(reader, key);
       const sizes = accesses.map((access) => (access.isRead ? access.elements.length : 1));
       const change = sizes.findIndex((size, at) => at > 0 && accesses[at]!.isRead && size !== sizes[at - 1]);
       if (change < 0 || sizes.some((size) => size > 1))
-        return { title: 'duplicate row', sentences: [describeDuplicateRow(cast, key)] };
+        return { title: 'duplicate row', sentences: [describeDuplicateRow(labels, key)] };
       if (!accesses[change - 1]!.isRead)
         return {
           title: 'own write not seen',
@@ -95,9 +100,9 @@ function describePredicateMisread(
         : { title: 'vanished row', sentences: [`${withRow}, and later without that row.`] };
     }
     case 'duplicate element':
-      return { title: 'duplicate row', sentences: [describeDuplicateRow(cast, key)] };
+      return { title: 'duplicate row', sentences: [describeDuplicateRow(labels, key)] };
     default: {
-      const [, , isOutside] = parseRowKey(cast.key(key));
+      const [, , isOutside] = parseRowKey(labels.key(key));
       return {
         sentences: [
           `${withRow}, which ${isOutside ? 'is outside the selected range' : 'no transaction inserted'}.`,
@@ -107,8 +112,8 @@ function describePredicateMisread(
   }
 }
 
-function describeDuplicateRow(cast: ProofLabels, key: number): string {
+function describeDuplicateRow(labels: ProofLabels, key: number): string {
   const { reader, elements } =
-    cast.findRead(key, (read) => read.elements.length > 1) ?? cast.findRead(key, () => true)!;
-  return `${describeSelect(cast, reader, key, 'with')} ${formatTimes(elements.length)}.`;
+    labels.findRead(key, (read) => read.elements.length > 1) ?? labels.findRead(key, () => true)!;
+  return `${describeSelect(labels, reader, key, 'with')} ${formatTimes(elements.length)}.`;
 }

@@ -24,25 +24,25 @@ export function decideBySources(
   const relaxed = decide(history, isolation, order, budget);
   if (relaxed !== 'holds') return relaxed;
   const { recording, writers } = history;
-  const { ambiguous } = history.versions;
+  const { ambiguousReads } = history.versions;
   const isExhaustive =
-    ambiguous.reduce((count, { candidates }) => count * candidates.length, 1) <= MAX_COMBINATIONS;
+    ambiguousReads.reduce((count, { candidates }) => count * candidates.length, 1) <= MAX_COMBINATIONS;
   const lists = likelyWriters(history).map((likely, at) => {
-    const { candidates, reader } = ambiguous[at]!;
+    const { candidates, reader } = ambiguousReads[at]!;
     const others = isExhaustive ? candidates.filter((one) => one !== likely && writers[one] !== reader) : [];
     return [likely, ...others];
   });
   for (const sources of combinations(lists)) {
     budget.spend(10_000 + 50 * recording.stepKeys.length);
-    const chosen = new RegisterHistory(recording, sources);
-    if (isolation === 'parallel' && chosen.versions.misreads.length > 0) continue;
-    if (decide(chosen, isolation, order, budget) === 'holds') return 'holds';
+    const chosenHistory = new RegisterHistory(recording, sources);
+    if (isolation === 'parallel' && chosenHistory.versions.misreads.length > 0) continue;
+    if (decide(chosenHistory, isolation, order, budget) === 'holds') return 'holds';
   }
   if (!isExhaustive) return undefined;
   return {
     kind: 'exhausted',
-    keys: [...new Set(ambiguous.map(({ key }) => key))],
-    transactions: [...new Set(ambiguous.map(({ reader }) => reader))],
+    keys: [...new Set(ambiguousReads.map(({ key }) => key))],
+    transactions: [...new Set(ambiguousReads.map(({ reader }) => reader))],
     isAboutRepeats: true,
   };
 }
@@ -58,7 +58,7 @@ function likelyWriters({ recording, versions, writers }: RegisterHistory): reado
     readonly number[],
     { readonly byEnd: readonly number[]; readonly times: readonly number[] }
   >();
-  return versions.ambiguous.map(({ reader, candidates }) => {
+  return versions.ambiguousReads.map(({ reader, candidates }) => {
     if (!sorted.has(candidates)) {
       const byEnd = candidates.toSorted((a, b) => endOf(a) - endOf(b));
       sorted.set(candidates, { byEnd, times: byEnd.map(endOf) });

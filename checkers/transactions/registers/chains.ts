@@ -18,22 +18,22 @@ export interface Chains {
   readonly headsByKey: readonly (readonly number[])[];
 }
 
-export function chainsOf({ all, byKey, read, written }: Versions): Chains {
-  const next = new Int32Array(all.length).fill(-1);
-  const previous = new Int32Array(all.length).fill(-1);
+export function chainsOf({ allVersions, byKey, read, writtenVersions }: Versions): Chains {
+  const next = new Int32Array(allVersions.length).fill(-1);
+  const previous = new Int32Array(allVersions.length).fill(-1);
   const own = new Int32Array(byKey.length);
   for (let one = 0; one < read.length; one++) {
-    for (const version of written[one]!) own[all[version]!.key] = version;
+    for (const version of writtenVersions[one]!) own[allVersions[version]!.key] = version;
     for (const version of read[one]!) {
-      const update = own[all[version]!.key]!;
-      if (all[update]!.writer !== one) continue;
+      const update = own[allVersions[version]!.key]!;
+      if (allVersions[update]!.writer !== one) continue;
       next[version] = update;
       previous[update] = version;
     }
   }
-  const head = new Int32Array(all.length);
-  const tail = new Int32Array(all.length);
-  for (let first = 0; first < all.length; first++) {
+  const head = new Int32Array(allVersions.length);
+  const tail = new Int32Array(allVersions.length);
+  for (let first = 0; first < allVersions.length; first++) {
     if (previous[first]! >= 0) continue;
     for (let version = first; version >= 0; version = next[version]!) {
       head[version] = first;

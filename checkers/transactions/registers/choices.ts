@@ -34,7 +34,7 @@ export class Choices implements ChoiceSource<RegisterChoice> {
     this.#constraints = constraints;
     this.#budget = budget;
     this.#changedKeys = new Set(constraints.versions.byKey.keys());
-    for (const read of constraints.versions.ambiguous) {
+    for (const read of constraints.versions.ambiguousReads) {
       getOrCreateList(this.#ambiguousReads, read.key).push(read);
       getOrCreateList(this.#keysOfReader, read.reader).push(read.key);
     }
@@ -42,29 +42,29 @@ export class Choices implements ChoiceSource<RegisterChoice> {
 
   onNodeMoved(node: number): void {
     const constraints = this.#constraints;
-    const { all, written } = constraints.versions;
+    const { allVersions, writtenVersions } = constraints.versions;
     const one = constraints.transactionOf(node);
     if (one >= 0) {
-      for (const version of written[one]!) this.#changedKeys.add(all[version]!.key);
+      for (const version of writtenVersions[one]!) this.#changedKeys.add(allVersions[version]!.key);
       for (const key of this.#keysOfReader.get(one) ?? []) this.#changedKeys.add(key);
-    } else if (node < constraints.nodeAfterReaders(all.length))
-      this.#changedKeys.add(all[node - constraints.nodeAfterReaders(0)]!.key);
+    } else if (node < constraints.nodeAfterReaders(allVersions.length))
+      this.#changedKeys.add(allVersions[node - constraints.nodeAfterReaders(0)]!.key);
   }
 
   findViolatedChoices(positions: Int32Array): RegisterChoice[] {
-    const found: RegisterChoice[] = [];
+    const registerChoices: RegisterChoice[] = [];
     for (const key of this.#changedKeys) {
-      const before = found.length;
+      const before = registerChoices.length;
       const heads = sortedChains(this.#constraints, positions, key);
       this.#budget.spend(10 + 20 * heads.length);
       for (let at = 1; at < heads.length; at++) {
         if (chainsConflict(this.#constraints, positions, heads[at - 1]!, heads[at]!))
-          found.push(this.#orderOf(key, heads[at - 1]!, heads[at]!));
+          registerChoices.push(this.#orderOf(key, heads[at - 1]!, heads[at]!));
       }
-      if (this.#ambiguousReads.has(key)) this.#findWrongReads(key, positions, found);
-      if (found.length === before) this.#changedKeys.delete(key);
+      if (this.#ambiguousReads.has(key)) this.#findWrongReads(key, positions, registerChoices);
+      if (registerChoices.length === before) this.#changedKeys.delete(key);
     }
-    return found;
+    return registerChoices;
   }
 
   #orderOf(key: number, one: number, other: number): RegisterChoice {
@@ -86,19 +86,20 @@ export class Choices implements ChoiceSource<RegisterChoice> {
     };
   }
 
-  #findWrongReads(key: number, positions: Int32Array, found: RegisterChoice[]): void {
+  #findWrongReads(key: number, positions: Int32Array, registerChoices: RegisterChoice[]): void {
     const constraints = this.#constraints;
-    const { all, byKey } = constraints.versions;
+    const { allVersions, byKey } = constraints.versions;
     const { recording } = constraints.history;
     const positionOf = (version: number): number => positions[constraints.commitOf(version)]!;
-    const valueOf = (version: number): number => recording.canonicalElement(all[version]!.element);
+    const valueOf = (version: number): number => recording.canonicalElement(allVersions[version]!.element);
     const versions = byKey[key]!.toSorted((a, b) => positionOf(a) - positionOf(b));
     const places = versions.map(positionOf);
     const reads = this.#ambiguousReads.get(key)!;
     this.#budget.spend(20 * (versions.length + reads.length));
     for (const read of reads) {
       const current = versions[countBelow(places, positions[constraints.begin(read.reader)]!) - 1] ?? key;
-      if (valueOf(current) !== valueOf(read.candidates[0]!)) found.push(this.#sourceOf(read, current));
+      if (valueOf(current) !== valueOf(read.candidates[0]!))
+        registerChoices.push(this.#sourceOf(read, current));
     }
   }
 

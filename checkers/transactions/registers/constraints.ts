@@ -71,8 +71,11 @@ export class Constraints {
       for (let at = 0; at < original.#rules.length; at++) this.#rules.push(original.#rules.at(at));
       return;
     }
-    const nodes = recording.length * this.nodesPerTransaction + versions.all.length;
-    this.graph = new Graph(nodes, 2 * recording.reads.length + versions.all.length + 4 * recording.length);
+    const nodes = recording.length * this.nodesPerTransaction + versions.allVersions.length;
+    this.graph = new Graph(
+      nodes,
+      2 * recording.reads.length + versions.allVersions.length + 4 * recording.length,
+    );
     this.#addReads();
     const ends = { from: (one: number) => this.commit(one), to: (one: number) => this.begin(one) };
     if (order === 'session') addSessions(recording, versions.tookEffect, this.graph, ends);
@@ -135,7 +138,10 @@ export class Constraints {
 
   /** Whether the chain `one` is known to precede the chain `other`. */
   precedes(one: number, other: number): boolean {
-    return one < this.versions.byKey.length || this.#orderedPairs.has(one * this.versions.all.length + other);
+    return (
+      one < this.versions.byKey.length ||
+      this.#orderedPairs.has(one * this.versions.allVersions.length + other)
+    );
   }
 
   /** Records that the version `one` was written before the version `other`. */
@@ -150,7 +156,7 @@ export class Constraints {
    */
   orderChains(one: number, other: number, rule: EdgeRule): void {
     const { previous, tail } = this.history.chains;
-    this.#orderedPairs.add(one * this.versions.all.length + other);
+    this.#orderedPairs.add(one * this.versions.allVersions.length + other);
     const last = rule === RULE_ASSUMED ? other : tail[other]!;
     // If a transaction is a single graph node, the path that justified the `RULE_NO_CONCURRENT_WRITERS` rule already orders the two
     // writers.
@@ -181,7 +187,7 @@ export class Constraints {
 
   /** Adds the two edges by which a reader of the initial version precedes a version of the same key. */
   orderInitialRead(reader: number, version: number): void {
-    const { key } = this.versions.all[version]!;
+    const { key } = this.versions.allVersions[version]!;
     this.#addDeducedEdge(
       this.begin(reader),
       this.nodeAfterReaders(key),
@@ -204,14 +210,14 @@ export class Constraints {
   }
 
   #addReads(): void {
-    const { all, tookEffect } = this.versions;
+    const { allVersions, tookEffect } = this.versions;
     const { graph } = this;
     for (let one = 0; this.nodesPerTransaction === 2 && one < this.transactions; one++) {
       if (tookEffect[one] === 1) graph.add(this.begin(one), this.commit(one), BEGIN_COMMIT_EDGE);
     }
     const next = this.hasAntiDependencies ? this.history.chains.next : undefined;
-    for (let version = 0; version < all.length; version++) {
-      const { writer, readers, updaters } = all[version]!;
+    for (let version = 0; version < allVersions.length; version++) {
+      const { writer, readers, updaters } = allVersions[version]!;
       if (writer >= 0) {
         const commit = this.commit(writer);
         for (const reader of readers) graph.add(commit, this.begin(reader), WRITE_READ, version);

@@ -78,13 +78,13 @@ function decideSnapshotOrSerializable(constraints: Constraints, budget: Budget):
 }
 
 function verifyWitness(constraints: Constraints, { nodes }: NodeOrder): 'holds' {
-  const { history, versions, nodesPerTransaction: scale, order } = constraints;
+  const { history, versions, nodesPerTransaction, order } = constraints;
   const events = new Int32List(2 * constraints.transactions);
   for (const node of nodes) {
     const one = constraints.transactionOf(node);
     if (one < 0 || versions.tookEffect[one] !== 1) continue;
-    if (scale === 1) events.push(2 * one);
-    events.push(scale === 1 ? 2 * one + 1 : node);
+    if (nodesPerTransaction === 1) events.push(2 * one);
+    events.push(nodesPerTransaction === 1 ? 2 * one + 1 : node);
   }
   if (isExecution(history.recording, events.toArray(), order)) return 'holds';
   throw new Error('the order found for a level failed verification');
@@ -150,14 +150,14 @@ function splitOnChainOrder(
   constraints: Constraints,
   [one, other]: VersionPair,
   budget: Budget,
-  decideCase: (assumed: Constraints, budget: Budget) => LevelDecision,
+  decideCase: (assumedConstraints: Constraints, budget: Budget) => LevelDecision,
 ): LevelDecision {
   const proofs: Proof[] = [];
   for (const pair of [[other, one] as const, [one, other] as const]) {
     budget.spend(10 * constraints.size);
     // Count the graphs of finished cases too, because their proofs keep those graphs in memory.
-    const held = constraints.bytes * (1 + proofs.reduce((sum, proof) => sum + caseCount(proof), 0));
-    const decision = decideCase(constraints.withAssumedOrder(pair), budget.subBudget(Infinity, held));
+    const usedBytes = constraints.bytes * (1 + proofs.reduce((sum, proof) => sum + caseCount(proof), 0));
+    const decision = decideCase(constraints.withAssumedOrder(pair), budget.subBudget(Infinity, usedBytes));
     if (decision === 'holds') return decision;
     proofs.push(decision);
   }
@@ -175,11 +175,11 @@ function explainRefutation(
   budget: Budget,
 ): Proof {
   const pairs = choices.flatMap(({ pair }) => (pair === undefined ? [] : [pair]));
-  const byCases = (assumed: Constraints, part: Budget): LevelDecision => {
-    const pruned = pruneFully(assumed, likelyOrder(assumed, part), part);
+  const byCases = (assumedConstraints: Constraints, part: Budget): LevelDecision => {
+    const pruned = pruneFully(assumedConstraints, likelyOrder(assumedConstraints, part), part);
     if ('kind' in pruned) return pruned;
-    const pair = pairs.find((chains) => isUnorderedPair(assumed, chains));
-    return pair === undefined ? 'holds' : splitOnChainOrder(assumed, pair, part, byCases);
+    const pair = pairs.find((chains) => isUnorderedPair(assumedConstraints, chains));
+    return pair === undefined ? 'holds' : splitOnChainOrder(assumedConstraints, pair, part, byCases);
   };
   if (pairs.length === choices.length && pairs.length <= MAX_CASES) {
     const proof = withinBudget(() => byCases(constraints, budget));
@@ -195,10 +195,15 @@ function explainRefutation(
 }
 
 function findCycleProof(constraints: Constraints, budget: Budget): Proof {
-  const { graph, transactions, nodesPerTransaction: scale } = constraints;
+  const { graph, transactions, nodesPerTransaction } = constraints;
   budget.spend(10 * constraints.size);
   const rule = { kinds: -1 };
-  const edges = shortCycle(graph, rule, stronglyConnectedComponents(graph, rule), transactions * scale);
+  const edges = shortCycle(
+    graph,
+    rule,
+    stronglyConnectedComponents(graph, rule),
+    transactions * nodesPerTransaction,
+  );
   verifyCycle(constraints, edges, budget);
   return { kind: 'forced', constraints, edges };
 }
@@ -206,8 +211,8 @@ function findCycleProof(constraints: Constraints, budget: Budget): Proof {
 /** Builds the proof for a reader that depends on a writer but read the initial value of a key that the writer wrote. */
 function missedWriteProof(constraints: Constraints, { version }: MissedWrite, budget: Budget): Proof {
   const { graph, versions } = constraints;
-  const { key, writer } = versions.all[version]!;
-  const { readers, updaters } = versions.all[key]!;
+  const { key, writer } = versions.allVersions[version]!;
+  const { readers, updaters } = versions.allVersions[key]!;
   const targets = [...readers, ...updaters].filter((reader) => reader !== writer);
   const limit = graph.edges;
   const reader = graph.to(pathTo(constraints, writer, targets, limit, budget)!.at(-1)!);

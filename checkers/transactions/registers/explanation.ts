@@ -28,10 +28,10 @@ const MAX_DEDUCTIONS = 14;
 export function explainRegisterProof(
   recording: Recording,
   proof: Extract<Proof, { kind: 'forced' | 'cases' | 'exhausted' }>,
-  naming: TransactionNamer,
+  transactionNamer: TransactionNamer,
 ): AnomalyText {
-  if (proof.kind === 'exhausted') return describeExhaustedSearch(recording, proof, naming);
-  const sentences = sentencesOf(recording, proof, naming);
+  if (proof.kind === 'exhausted') return describeExhaustedSearch(recording, proof, transactionNamer);
+  const sentences = sentencesOf(recording, proof, transactionNamer);
   const left = sentences.length - MAX_DEDUCTIONS;
   return {
     ...nameOf(proof),
@@ -42,24 +42,26 @@ export function explainRegisterProof(
 function describeExhaustedSearch(
   recording: Recording,
   { keys, transactions, isAboutRepeats }: Extract<Proof, { kind: 'exhausted' }>,
-  naming: TransactionNamer,
+  transactionNamer: TransactionNamer,
 ): AnomalyText {
-  const where = joinWithAnd(
+  const keysText = joinWithAnd(
     keys.slice(0, MAX_DEDUCTIONS).map((key) => recording.keys[key]!.name),
     MAX_DEDUCTIONS,
     keys.length,
   );
-  const who = joinWithAnd(
-    transactions.slice(0, MAX_DEDUCTIONS).map(naming),
+  const transactionsText = joinWithAnd(
+    transactions.slice(0, MAX_DEDUCTIONS).map(transactionNamer),
     MAX_DEDUCTIONS,
     transactions.length,
   );
-  const tried = isAboutRepeats
+  const searchText = isAboutRepeats
     ? 'way to match reads with the writes of repeated values in'
     : 'order of the writes to';
   return {
     name: 'no valid order',
-    sentences: [`Every ${tried} ${where} leads to a contradiction. This involves ${who}.`],
+    sentences: [
+      `Every ${searchText} ${keysText} leads to a contradiction. This involves ${transactionsText}.`,
+    ],
   };
 }
 
@@ -95,19 +97,23 @@ function nameOf(proof: Proof, mayBreakWeaker = proof.mayBreakWeaker): Pick<Anoma
   return { name: order === 'time' ? 'stale read, in real time' : 'stale read, within sessions' };
 }
 
-function sentencesOf(recording: Recording, proof: Proof, naming: TransactionNamer): readonly string[] {
+function sentencesOf(
+  recording: Recording,
+  proof: Proof,
+  transactionNamer: TransactionNamer,
+): readonly string[] {
   if (proof.kind === 'forced')
-    return new CycleExplainer(recording, proof.constraints, naming).explain(proof.edges);
+    return new CycleExplainer(recording, proof.constraints, transactionNamer).explain(proof.edges);
   if (proof.kind !== 'cases') return [];
   const { versions, one, other, proofs } = proof;
-  const [first, second] = [versions.all[one]!, versions.all[other]!];
-  const [a, b] = [naming(first.writer), naming(second.writer)];
+  const [first, second] = [versions.allVersions[one]!, versions.allVersions[other]!];
+  const [a, b] = [transactionNamer(first.writer), transactionNamer(second.writer)];
   const key = recording.keys[first.key]!.name;
   return [
     `Suppose ${b} wrote to ${key} before ${a}.`,
-    ...sentencesOf(recording, proofs[0]!, naming),
+    ...sentencesOf(recording, proofs[0]!, transactionNamer),
     `Suppose ${a} wrote to ${key} before ${b}.`,
-    ...sentencesOf(recording, proofs[1]!, naming),
+    ...sentencesOf(recording, proofs[1]!, transactionNamer),
   ];
 }
 
@@ -173,37 +179,44 @@ class CycleExplainer {
     else if (kind === TIME_EDGE)
       this.#addSentence(`${one} ended (op ${ends.at(from)}) before ${other} began (op ${begins.at(to)}).`);
     else if (kind === WRITE_WRITE) this.#explainWriteOrder(from, version, place);
-    else this.#explainMissedWrite(from, to, read < 0 ? versions.all[version]!.key : read, version, place);
+    else
+      this.#explainMissedWrite(
+        from,
+        to,
+        read < 0 ? versions.allVersions[version]!.key : read,
+        version,
+        place,
+      );
   }
 
   /** Explains why the version `later` follows the version of the same register that `from` wrote. */
   #explainWriteOrder(from: number, later: number, place: number): void {
-    const { all, written } = this.#constraints.versions;
-    const { key, writer } = all[later]!;
-    const earlier = written[from]!.find((version) => all[version]!.key === key)!;
+    const { allVersions, writtenVersions } = this.#constraints.versions;
+    const { key, writer } = allVersions[later]!;
+    const earlier = writtenVersions[from]!.find((version) => allVersions[version]!.key === key)!;
     const reason = reasonOf(this.#constraints, place, earlier, later);
     if (reason.kind !== 'assumed') this.#explainPath(reason.path);
     const [one, other] = [this.#name(from), this.#name(writer)];
-    const told = `${one} wrote to ${this.#keyNameOf(later)} before ${other}`;
+    const orderText = `${one} wrote to ${this.#keyNameOf(later)} before ${other}`;
     if (reason.kind === 'seen') {
-      const who = this.#name(reason.reader);
+      const readerLabel = this.#name(reason.reader);
       this.#addSentence(
-        `${who} came after ${one} and read ${this.#describeVersion(later)}, which ${other} wrote, so ${told}.`,
+        `${readerLabel} came after ${one} and read ${this.#describeVersion(later)}, which ${other} wrote, so ${orderText}.`,
       );
     } else if (reason.kind === 'next') {
       this.#addSentence(
-        `${one} replaced ${this.#describeVersion(reason.version)}, which it had read, so ${told}.`,
+        `${one} replaced ${this.#describeVersion(reason.version)}, which it had read, so ${orderText}.`,
       );
     } else if (reason.kind === 'overlap') {
       this.#addSentence(
-        `${one} began before ${other} ended, and two transactions that write to one register must not overlap, so ${told}.`,
+        `${one} began before ${other} ended, and two transactions that write to one register must not overlap, so ${orderText}.`,
       );
     }
   }
 
   #explainMissedWrite(from: number, to: number, read: number, later: number, place: number): void {
-    const { all } = this.#constraints.versions;
-    const { writer } = all[read]!;
+    const { allVersions } = this.#constraints.versions;
+    const { writer } = allVersions[read]!;
     const [one, other] = [this.#name(from), this.#name(to)];
     if (writer < 0) {
       this.#addSentence(
@@ -232,11 +245,11 @@ class CycleExplainer {
   }
 
   #formatVersion(version: number): string {
-    const { element } = this.#constraints.versions.all[version]!;
+    const { element } = this.#constraints.versions.allVersions[version]!;
     return element < 0 ? 'null' : displayValue(this.#recording.values[element]!);
   }
 
   #keyNameOf(version: number): string {
-    return this.#recording.keys[this.#constraints.versions.all[version]!.key]!.name;
+    return this.#recording.keys[this.#constraints.versions.allVersions[version]!.key]!.name;
   }
 }

@@ -22,18 +22,18 @@ export class RegisterHistory {
   constructor(recording: Recording, sources?: readonly number[]) {
     this.recording = recording;
     this.versions = versionsOf(recording, sources);
-    const { all, read } = this.versions;
-    const { begins, ends, finished, length } = recording;
-    this.writers = new Int32Array(all.length);
-    this.readerCounts = new Int32Array(all.length);
-    for (let version = 0; version < all.length; version++) {
-      this.writers[version] = all[version]!.writer;
-      this.readerCounts[version] = all[version]!.readers.length;
+    const { allVersions, read } = this.versions;
+    const { begins, ends, committedTransactions, length } = recording;
+    this.writers = new Int32Array(allVersions.length);
+    this.readerCounts = new Int32Array(allVersions.length);
+    for (let version = 0; version < allVersions.length; version++) {
+      this.writers[version] = allVersions[version]!.writer;
+      this.readerCounts[version] = allVersions[version]!.readers.length;
     }
     this.commitDeadlines = new Int32Array(length).fill(2 ** 31 - 1);
     let isTimed = true;
-    for (let at = finished.length - 1; at >= 0; at--) {
-      const reader = finished.at(at);
+    for (let at = committedTransactions.length - 1; at >= 0; at--) {
+      const reader = committedTransactions.at(at);
       const end = (this.commitDeadlines[reader] = ends.at(reader));
       for (const version of read[reader]!) {
         const writer = this.writers[version]!;

@@ -18,12 +18,12 @@ import { decide } from './decide.ts';
 import { RegisterHistory } from './history.ts';
 
 export interface JudgeLimits {
-  readonly requested: Level;
+  readonly requestedLevel: Level;
   readonly budget: Budget;
   /** How much of the budget the other levels may use: about as much as reading the history took, or all that is left. */
   readonly otherLevels: 'brief' | 'unlimited';
   /** Called as soon as the requested level is decided, if other levels are still open. */
-  readonly onDecided?: ((judged: JudgedTransactions) => void) | undefined;
+  readonly onDecided?: ((judgement: JudgedTransactions) => void) | undefined;
 }
 
 type DecidableLevel = Exclude<Level, 'read-uncommitted'>;
@@ -112,35 +112,35 @@ class RegisterJudge {
     if (!this.#proofs.has('read-uncommitted')) this.#satisfiedLevels.add('read-uncommitted');
   }
 
-  run({ requested, budget, otherLevels, onDecided }: JudgeLimits): JudgedTransactions {
-    if (requested !== 'read-uncommitted') this.#decideRequested(requested, budget);
+  run({ requestedLevel, budget, otherLevels, onDecided }: JudgeLimits): JudgedTransactions {
+    if (requestedLevel !== 'read-uncommitted') this.#decideRequested(requestedLevel, budget);
     const isAnyOpen = (): boolean => OTHER_LEVELS_ORDER.some((level) => this.#isUndecided(level));
-    if (this.#isKnown(requested) && isAnyOpen()) onDecided?.(this.#buildResult(requested));
-    const perStep = OTHER_LEVELS_WORK_PER_STEP[this.#levelHolds(requested) ? 'holding' : 'otherwise'];
+    if (this.#isKnown(requestedLevel) && isAnyOpen()) onDecided?.(this.#buildResult(requestedLevel));
+    const perStep = OTHER_LEVELS_WORK_PER_STEP[this.#levelHolds(requestedLevel) ? 'holding' : 'otherwise'];
     const steps = this.#history.recording.stepKeys.length;
     const brief = budget.subBudget(OTHER_LEVELS_WORK + perStep * steps);
     for (const level of OTHER_LEVELS_ORDER)
-      if (brief.remaining / 2 >= MIN_WORK_PER_STEP * steps)
-        this.#tryLevel(level, brief.subBudget(brief.remaining / 2));
+      if (brief.remainingWork / 2 >= MIN_WORK_PER_STEP * steps)
+        this.#tryLevel(level, brief.subBudget(brief.remainingWork / 2));
     if (otherLevels === 'unlimited') this.#decideInRounds(OTHER_LEVELS_ORDER, budget, isAnyOpen);
-    return this.#buildResult(requested);
+    return this.#buildResult(requestedLevel);
   }
 
-  #decideRequested(requested: DecidableLevel, budget: Budget): void {
-    const easier = (EASIER_STRONGER_LEVEL[requested] ?? []).filter(
+  #decideRequested(requestedLevel: DecidableLevel, budget: Budget): void {
+    const easier = (EASIER_STRONGER_LEVEL[requestedLevel] ?? []).filter(
       (level) => this.#history.isTimed || LEVEL_DEFINITIONS[level][1] !== 'time',
     );
     // If a weaker level is violated, the requested level is violated too, and no search is needed.
     const weaker = (['session-causal', 'causal'] as const).filter(
-      (level) => level !== requested && implies(requested, level),
+      (level) => level !== requestedLevel && implies(requestedLevel, level),
     );
-    if (easier.length === 0 && weaker.length === 0) this.#tryLevel(requested, budget);
+    if (easier.length === 0 && weaker.length === 0) this.#tryLevel(requestedLevel, budget);
     else
       this.#decideInRounds(
-        [...easier, requested, ...weaker],
+        [...easier, requestedLevel, ...weaker],
         budget,
-        () => this.#isUndecided(requested),
-        requested,
+        () => this.#isUndecided(requestedLevel),
+        requestedLevel,
       );
   }
 
@@ -149,15 +149,17 @@ class RegisterJudge {
     levels: readonly DecidableLevel[],
     budget: Budget,
     isNeeded: () => boolean,
-    favoured?: Level,
+    favouredLevel?: Level,
   ): void {
     for (let work = this.#attempt; isNeeded() && !this.#isOutOfTime; work *= WORK_GROWTH) {
-      const isLast = work >= budget.remaining;
+      const isLast = work >= budget.remainingWork;
       for (const level of levels) {
         if (isNeeded())
           this.#tryLevel(
             level,
-            budget.subBudget(level === favoured ? WORK_GROWTH * work : Math.min(work, budget.remaining / 4)),
+            budget.subBudget(
+              level === favouredLevel ? WORK_GROWTH * work : Math.min(work, budget.remainingWork / 4),
+            ),
           );
       }
       if (isLast) return;
@@ -167,7 +169,8 @@ class RegisterJudge {
   #tryLevel(level: DecidableLevel, budget: Budget): void {
     if (this.#isOutOfTime || !this.#isUndecided(level)) return;
     const [isolation, order] = LEVEL_DEFINITIONS[level];
-    const isBySources = this.#history.versions.ambiguous.length > 0 && !implies(level, 'snapshot-isolation');
+    const isBySources =
+      this.#history.versions.ambiguousReads.length > 0 && !implies(level, 'snapshot-isolation');
     const decision = withinBudget(() =>
       (isBySources ? decideBySources : decide)(this.#history, isolation, order, budget),
     );
@@ -195,22 +198,24 @@ class RegisterJudge {
     return !this.#isKnown(level) && !this.#abandonedLevels.has(level);
   }
 
-  #buildResult(requested: Level): JudgedTransactions {
-    const undecided = new Set(LEVELS.filter((level) => !this.#isKnown(level)));
-    const broken = new Map<Level, Proof>();
+  #buildResult(requestedLevel: Level): JudgedTransactions {
+    const undecidedLevels = new Set(LEVELS.filter((level) => !this.#isKnown(level)));
+    const violatedLevels = new Map<Level, Proof>();
     for (const level of LEVELS) {
       const weakest = this.#weakestViolatedLevel(level);
       if (weakest === undefined) continue;
-      const proof = broken.get(weakest) ?? this.#proofs.get(weakest)!;
-      const mayBreakWeaker = weakest === level && [...undecided].some((other) => implies(level, other));
-      broken.set(level, mayBreakWeaker ? { ...proof, mayBreakWeaker } : proof);
+      const proof = violatedLevels.get(weakest) ?? this.#proofs.get(weakest)!;
+      const mayBreakWeaker = weakest === level && [...undecidedLevels].some((other) => implies(level, other));
+      violatedLevels.set(level, mayBreakWeaker ? { ...proof, mayBreakWeaker } : proof);
     }
-    const lacking = this.#abandonedLevels.has(requested) ? this.#abandonedLevels.get(requested) : 'work';
+    const lacking = this.#abandonedLevels.has(requestedLevel)
+      ? this.#abandonedLevels.get(requestedLevel)
+      : 'work';
     return {
-      broken,
-      undecided,
+      violatedLevels,
+      undecidedLevels,
       misreads: this.#history.versions.misreads,
-      exhausted: this.#isOutOfTime ? 'time' : lacking,
+      exhaustedResource: this.#isOutOfTime ? 'time' : lacking,
     };
   }
 }

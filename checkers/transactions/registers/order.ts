@@ -21,8 +21,8 @@ const MAX_WAITS = 32;
 export function likelyOrder(constraints: Constraints, budget: Budget): NodeOrder | undefined {
   budget.checkMemory(constraints.bytes);
   budget.spend(SORT_WORK * constraints.size);
-  const { isTimed, commitDeadlines: due } = constraints.history;
-  const ranks = isTimed ? due : depthsOf(constraints);
+  const { isTimed, commitDeadlines } = constraints.history;
+  const ranks = isTimed ? commitDeadlines : depthsOf(constraints);
   const nodes = ranks && new Scheduler(constraints, ranks, budget).run();
   if (nodes === undefined) return undefined;
   const positions = new Int32Array(nodes.length);
@@ -95,12 +95,13 @@ class Scheduler {
   readonly #unplacedReaderCounts: Int32Array;
 
   constructor(constraints: Constraints, ranks: Int32Array, budget: Budget) {
-    const { versions, nodesPerTransaction: scale, transactions, history } = constraints;
+    const { versions, nodesPerTransaction, transactions, history } = constraints;
     this.#constraints = constraints;
     this.#budget = budget;
     this.#degrees = inDegreesOf(constraints);
-    this.#ranks = new Int32Array(transactions * scale);
-    for (let node = 0; node < this.#ranks.length; node++) this.#ranks[node] = ranks[node >> (scale - 1)]!;
+    this.#ranks = new Int32Array(transactions * nodesPerTransaction);
+    for (let node = 0; node < this.#ranks.length; node++)
+      this.#ranks[node] = ranks[node >> (nodesPerTransaction - 1)]!;
     this.#writers = new Heap(this.#ranks);
     this.#blockedNodes = new Heap(this.#ranks);
     this.#currentVersions = Int32Array.from(versions.byKey, (_, key) => key);
@@ -134,15 +135,15 @@ class Scheduler {
 
   /** Whether, by the history's real times, a waiting writer had committed before the next ready writer began. */
   #isOverdue(): boolean {
-    const { history, nodesPerTransaction: scale } = this.#constraints;
+    const { history, nodesPerTransaction } = this.#constraints;
     const [waiting, next] = [this.#blockedNodes.peek(), this.#writers.peek()];
     if (!history.isTimed || waiting === undefined || next === undefined) return false;
-    return this.#ranks[waiting]! < history.recording.begins.at(next >> (scale - 1));
+    return this.#ranks[waiting]! < history.recording.begins.at(next >> (nodesPerTransaction - 1));
   }
 
   #markReady(node: number): void {
     const one = this.#constraints.transactionOf(node);
-    if (one >= 0 && this.#constraints.versions.written[one]!.length > 0) this.#writers.push(node);
+    if (one >= 0 && this.#constraints.versions.writtenVersions[one]!.length > 0) this.#writers.push(node);
     else this.#readyReaders.push(node);
   }
 
@@ -161,30 +162,34 @@ class Scheduler {
   }
 
   #blockingKey(node: number): number {
-    const { versions, nodesPerTransaction: scale } = this.#constraints;
-    const { all, written } = versions;
-    const one = node >> (scale - 1);
-    for (const version of written[one]!) {
-      const { key } = all[version]!;
+    const { versions, nodesPerTransaction } = this.#constraints;
+    const { allVersions, writtenVersions } = versions;
+    const one = node >> (nodesPerTransaction - 1);
+    for (const version of writtenVersions[one]!) {
+      const { key } = allVersions[version]!;
       const current = this.#currentVersions[key]!;
-      if (scale === 1 || (node & 1) === 0) {
-        const updater = all[current]!.updaters[0] ?? one;
-        if (this.#isLocked[key] === 1 || (updater !== one && this.#degrees[updater * scale]! >= 0))
+      if (nodesPerTransaction === 1 || (node & 1) === 0) {
+        const updater = allVersions[current]!.updaters[0] ?? one;
+        if (
+          this.#isLocked[key] === 1 ||
+          (updater !== one && this.#degrees[updater * nodesPerTransaction]! >= 0)
+        )
           return key;
       }
-      if ((scale === 1 || (node & 1) === 1) && this.#unplacedReaderCounts[current]! > 0) return key;
+      if ((nodesPerTransaction === 1 || (node & 1) === 1) && this.#unplacedReaderCounts[current]! > 0)
+        return key;
     }
     return -1;
   }
 
   #apply(node: number): void {
-    const { versions, nodesPerTransaction: scale } = this.#constraints;
-    const { all, written, read } = versions;
-    const one = node >> (scale - 1);
-    const isCommit = scale === 1 || (node & 1) === 1;
-    if (scale === 1 || !isCommit) {
+    const { versions, nodesPerTransaction } = this.#constraints;
+    const { allVersions, writtenVersions, read } = versions;
+    const one = node >> (nodesPerTransaction - 1);
+    const isCommit = nodesPerTransaction === 1 || (node & 1) === 1;
+    if (nodesPerTransaction === 1 || !isCommit) {
       for (const version of read[one]!) {
-        const { key, updaters } = all[version]!;
+        const { key, updaters } = allVersions[version]!;
         if (
           updaters[0] === one ||
           --this.#unplacedReaderCounts[version]! > 0 ||
@@ -194,8 +199,8 @@ class Scheduler {
         this.#wakeWaiters(key);
       }
     }
-    for (const version of written[one]!) {
-      const { key } = all[version]!;
+    for (const version of writtenVersions[one]!) {
+      const { key } = allVersions[version]!;
       this.#isLocked[key] = isCommit ? 0 : 1;
       if (!isCommit) continue;
       this.#currentVersions[key] = version;

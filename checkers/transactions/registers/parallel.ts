@@ -18,24 +18,24 @@ export function suspectPairs(
   budget: Budget,
 ): readonly VersionPair[] | undefined {
   const { history, versions, size, transactions } = constraints;
-  const { all, byKey, read } = versions;
+  const { allVersions, byKey, read } = versions;
   // The check makes one pass per 32 readers.
   budget.spend(size * (30 + transactions / 128));
   const positionOf = (version: number): number => positions[constraints.commitOf(version)]!;
   const writes = byKey.map((list) => list.toSorted((a, b) => positionOf(a) - positionOf(b)));
   const lists = toListHistory(constraints, writes);
-  const lack = findMissedAppend(history.recording, lists, WRITE_READ | WRITE_WRITE);
-  if (lack === undefined) return undefined;
+  const missedAppend = findMissedAppend(history.recording, lists, WRITE_READ | WRITE_WRITE);
+  if (missedAppend === undefined) return undefined;
   const versionOf = (element: number, offset = 0): number =>
     writes[history.recording.elementKeys.at(element)]![lists.appendPositions[element]! + offset]!;
-  const overwrites = lack.path
+  const overwrites = missedAppend.path
     .filter((place) => lists.graph.kind(place) === WRITE_WRITE)
     .map((place): VersionPair => [
       versionOf(lists.graph.element(place), -1),
       versionOf(lists.graph.element(place)),
     ]);
-  const stale = read[lack.reader]!.find((version) => all[version]!.key === lack.key)!;
-  return [[stale, versionOf(lack.element)], ...overwrites];
+  const stale = read[missedAppend.reader]!.find((version) => allVersions[version]!.key === missedAppend.key)!;
+  return [[stale, versionOf(missedAppend.element)], ...overwrites];
 }
 
 /** Once the order of writes is fixed, reading a version is like reading the list of all writes up to it. */
@@ -44,18 +44,18 @@ function toListHistory(
   writes: readonly (readonly number[])[],
 ): Dependencies {
   const { recording } = history;
-  const { all, tookEffect, read } = versions;
+  const { allVersions, tookEffect, read } = versions;
   const graph = new Graph(recording.length, estimateEdgeCount(recording));
   const lines = writes.map((list) => ({
-    elements: list.map((version) => all[version]!.element),
-    unread: [],
+    elements: list.map((version) => allVersions[version]!.element),
+    unreadWriters: [],
   }));
   const places = new Int32Array(recording.values.length).fill(-1);
   for (const { elements } of lines) elements.forEach((element, place) => (places[element] = place));
   const outside: ExternalRead[] = [];
   for (const [reader, sources] of read.entries()) {
     for (const version of sources) {
-      const { key, element, writer } = all[version]!;
+      const { key, element, writer } = allVersions[version]!;
       outside.push({ reader, key, length: writer < 0 ? 0 : places[element]! + 1 });
       if (writer >= 0) graph.add(writer, reader, WRITE_READ, element);
     }

@@ -112,8 +112,11 @@ class ProofVerifier {
           this.#isOverwrite(place, from - constraints.nodeAfterReaders(0), version)
         );
       case WRITE_WRITE: {
-        const { key } = versions.all[version]!;
-        const earlier = versions.written[one]!.find((own) => versions.all[own]!.key === key) ?? -1;
+        const { key } = versions.allVersions[version]!;
+        const earlier =
+          versions.writtenVersions[one]!.find(
+            (writtenVersion) => versions.allVersions[writtenVersion]!.key === key,
+          ) ?? -1;
         const areWrites =
           earlier >= 0 && this.#wroteVersion(one, earlier) && this.#wroteVersion(other, version);
         return isCommitToBegin && areWrites && this.#isOrdered(place, earlier, version);
@@ -127,9 +130,9 @@ class ProofVerifier {
   #isOverwrite(place: number, read: number, later: number): boolean {
     const constraints = this.#constraints;
     const { graph, versions } = constraints;
-    const { key, writer } = versions.all[read]!;
+    const { key, writer } = versions.allVersions[read]!;
     if (
-      key !== versions.all[later]!.key ||
+      key !== versions.allVersions[later]!.key ||
       !this.#wroteVersion(constraints.transactionOf(graph.to(place)), later)
     )
       return false;
@@ -148,19 +151,21 @@ class ProofVerifier {
     if (reason.kind === 'seen')
       return this.#read(reason.reader, later) && (isolation !== 'atomic' || reason.path.length === 1);
     if (isolation === 'atomic' || isolation === 'causal') return false;
-    return reason.kind === 'overlap' || this.#read(versions.all[earlier]!.writer, reason.version);
+    return reason.kind === 'overlap' || this.#read(versions.allVersions[earlier]!.writer, reason.version);
   }
 
   #wroteVersion(transaction: number, version: number): boolean {
     const { history, versions } = this.#constraints;
-    return transaction >= 0 && history.recording.writers.at(versions.all[version]!.element) === transaction;
+    return (
+      transaction >= 0 && history.recording.writers.at(versions.allVersions[version]!.element) === transaction
+    );
   }
 
   #read(transaction: number, version: number): boolean {
     const { recording } = this.#constraints.history;
-    const { firstSteps: firsts, stepKeys, stepValues, reads } = recording;
-    const { key, element } = this.#constraints.versions.all[version]!;
-    for (let step = firsts.at(transaction); transaction >= 0 && stepKeys.at(step) >= 0; step++) {
+    const { firstSteps, stepKeys, stepValues, reads } = recording;
+    const { key, element } = this.#constraints.versions.allVersions[version]!;
+    for (let step = firstSteps.at(transaction); transaction >= 0 && stepKeys.at(step) >= 0; step++) {
       const value = stepValues.at(step);
       if (
         stepKeys.at(step) === key &&

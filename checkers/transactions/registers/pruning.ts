@@ -116,7 +116,7 @@ const ALREADY_ORDERED = -1;
  */
 function orderPairs(constraints: Constraints, pairs: Int32List, answers: Uint8Array, budget: Budget): number {
   // By chain: bit `d` is set if the chain precedes the one at distance `d`.
-  const successors = new Int32Array(constraints.versions.all.length);
+  const successors = new Int32Array(constraints.versions.allVersions.length);
   let ordered = 0;
   for (let at = 0; at < pairs.length; at += 4) {
     const [one, other, distance, query] = [

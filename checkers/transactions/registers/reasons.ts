@@ -41,7 +41,7 @@ export function reasonOf(
     if (history.writers[version]! < 0) return { kind: 'next', version, path: [] };
     return { kind: 'next', version, path: path(constraints.commitOf(version), [constraints.beginOf(later)]) };
   }
-  const { readers, updaters } = versions.all[later]!;
+  const { readers, updaters } = versions.allVersions[later]!;
   const others = [...readers, ...updaters].filter((reader) => reader !== history.writers[earlier]);
   const seen = path(
     constraints.commitOf(earlier),
@@ -61,22 +61,22 @@ export function pathTo(
   limit: number,
   budget?: Budget,
 ): readonly number[] | undefined {
-  const wanted = new Set(targets);
-  if (wanted.has(start)) return [];
+  const targetSet = new Set(targets);
+  if (targetSet.has(start)) return [];
   const direct = shortestPath(
     constraints,
     start,
-    wanted,
+    targetSet,
     Math.min(limit, constraints.givenEdgeCount),
     budget,
   );
-  return direct ?? shortestPath(constraints, start, wanted, limit, budget);
+  return direct ?? shortestPath(constraints, start, targetSet, limit, budget);
 }
 
 function shortestPath(
   constraints: Constraints,
   start: number,
-  wanted: ReadonlySet<number>,
+  targetSet: ReadonlySet<number>,
   limit: number,
   budget: Budget | undefined,
 ): readonly number[] | undefined {
@@ -84,7 +84,7 @@ function shortestPath(
   const rows = graph.edgeOffsets();
   const kinds = visibleKinds(constraints);
   let end = 0;
-  for (const target of wanted) end = Math.max(end, positions?.[target] ?? 0);
+  for (const target of targetSet) end = Math.max(end, positions?.[target] ?? 0);
   // Iterating over a map also visits the entries added meanwhile, so the map is the queue.
   const reached = new Map([[start, { from: -1, place: -1 }]]);
   for (const node of reached.keys()) {
@@ -94,7 +94,7 @@ function shortestPath(
       if ((positions?.[target] ?? 0) > end || (graph.kind(place) & kinds) === 0) continue;
       if (graph.edge(place) >= limit || reached.has(target)) continue;
       reached.set(target, { from: node, place });
-      if (!wanted.has(target)) continue;
+      if (!targetSet.has(target)) continue;
       const path: number[] = [];
       for (let at = target; at !== start; at = reached.get(at)!.from) path.push(reached.get(at)!.place);
       return path.reverse();

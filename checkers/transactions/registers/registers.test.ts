@@ -21,7 +21,7 @@ function concurrentHistory(...transactions: readonly string[]): readonly Op[] {
       return [f!, key!, value === undefined ? null : Number(value)];
     }),
   );
-  const asked = steps.map((all) =>
+  const invokedTransactions = steps.map((all) =>
     all.map((step) => (Array.isArray(step) && step[0] === 'r' ? ['r', step[1]!, null] : step)),
   );
   const op = (value: Json, process: number, type: Op['type'], index: number): Op => ({
@@ -33,7 +33,7 @@ function concurrentHistory(...transactions: readonly string[]): readonly Op[] {
     value,
   });
   return [
-    ...asked.map((value, at) => op(value, at, 'invoke', at)),
+    ...invokedTransactions.map((value, at) => op(value, at, 'invoke', at)),
     ...steps.map((value, at) => op(value, at, 'ok', steps.length + at)),
   ];
 }
@@ -79,8 +79,8 @@ test(
       const ops = randomTransactions(seed, 'registers');
       const all = compareWithBruteForce(ops, 'registers');
       expect(describeFirstDifference(ops, all), `seed ${seed}`).toBeUndefined();
-      for (const { level, holds, found } of all) {
-        expect(found, `seed ${seed}`).not.toBe('undecided');
+      for (const { level, holds, actual } of all) {
+        expect(actual, `seed ${seed}`).not.toBe('undecided');
         seen.set(`${level} ${holds}`, (seen.get(`${level} ${holds}`) ?? 0) + 1);
       }
     }

@@ -30,18 +30,18 @@ export interface AmbiguousRead {
 }
 
 export interface Versions {
-  /** The initial version of key `k` is `all[k]`. */
-  readonly all: readonly Version[];
+  /** The initial version of key `k` is `allVersions[k]`. */
+  readonly allVersions: readonly Version[];
   /** By key, without the initial version. */
   readonly byKey: readonly (readonly number[])[];
   /** By transaction: 1 if it committed, or if its outcome is unknown and a read may have returned one of its writes. */
   readonly tookEffect: Uint8Array;
   /** By transaction: the versions that it read from other transactions, and the versions that it wrote. */
   readonly read: readonly (readonly number[])[];
-  readonly written: readonly (readonly number[])[];
+  readonly writtenVersions: readonly (readonly number[])[];
   readonly misreads: readonly ReadAnomaly[];
   /** These reads are missing from `read`, `readers` and `updaters`. */
-  readonly ambiguous: readonly AmbiguousRead[];
+  readonly ambiguousReads: readonly AmbiguousRead[];
 }
 
 interface MutableVersion extends Version {
@@ -53,7 +53,7 @@ interface MutableVersion extends Version {
 /** Shared by millions of versions to save memory; never modified. */
 const EMPTY_LIST: number[] = [];
 
-/** `sources` assigns a version to each ambiguous read, in the order of `ambiguous`. */
+/** `sources` assigns a version to each ambiguous read, in the order of `ambiguousReads`. */
 export function versionsOf(recording: Recording, sources?: readonly number[]): Versions {
   return new VersionIndexer(recording, sources).index();
 }
@@ -87,33 +87,37 @@ class VersionIndexer {
   }
 
   index(): Versions {
-    const written = this.#indexWrites();
-    const read = this.#indexReads(written);
-    const [all, misreads] = [this.#allVersions, this.#misreads];
-    for (const { key, element, updaters } of all) {
+    const writtenVersions = this.#indexWrites();
+    const read = this.#indexReads(writtenVersions);
+    const [allVersions, misreads] = [this.#allVersions, this.#misreads];
+    for (const { key, element, updaters } of allVersions) {
       if (updaters.length < 2) continue;
       misreads.push({ name: 'lost update', reader: updaters[1]!, key, element, other: updaters[0]! });
     }
     return {
-      all,
+      allVersions,
       byKey: this.#versionsByKey,
       tookEffect: this.#isEffective,
       read,
-      written,
+      writtenVersions,
       misreads,
-      ambiguous: this.#ambiguousReads,
+      ambiguousReads: this.#ambiguousReads,
     };
   }
 
   #indexWrites(): (readonly number[])[] {
-    const { length, keys, firstSteps: firsts, stepKeys, stepValues } = this.#recording;
+    const { length, keys, firstSteps, stepKeys, stepValues } = this.#recording;
     const all = this.#allVersions;
     const latest = Int32Array.from(keys, (_, key) => key);
     const written: (readonly number[])[] = [];
-    const own: number[] = [];
+    const writtenVersions: number[] = [];
     for (let writer = 0; writer < length; writer++) {
       let count = 0;
-      for (let step = firsts.at(writer); this.#isEffective[writer] === 1 && stepKeys.at(step) >= 0; step++) {
+      for (
+        let step = firstSteps.at(writer);
+        this.#isEffective[writer] === 1 && stepKeys.at(step) >= 0;
+        step++
+      ) {
         const element = stepValues.at(step);
         if (element < 0) continue;
         const key = stepKeys.at(step);
@@ -122,30 +126,30 @@ class VersionIndexer {
           this.#versionOf[previous.element] = -1;
           previous.element = element;
         } else {
-          own[count++] = latest[key] = all.length;
+          writtenVersions[count++] = latest[key] = all.length;
           this.#versionsByKey[key]!.push(all.length);
           all.push({ key, element, writer, readers: EMPTY_LIST, updaters: EMPTY_LIST });
         }
         this.#versionOf[element] = latest[key]!;
       }
-      written.push(count === 0 ? EMPTY_LIST : own.slice(0, count));
+      written.push(count === 0 ? EMPTY_LIST : writtenVersions.slice(0, count));
     }
     return written;
   }
 
   #indexReads(written: readonly (readonly number[])[]): (readonly number[])[] {
     const recording = this.#recording;
-    const { length, keys, outcomes, reads, firstSteps: firsts, stepKeys, stepValues } = recording;
+    const { length, keys, outcomes, reads, firstSteps, stepKeys, stepValues } = recording;
     const read: (readonly number[])[] = [];
     // By key: the last transaction that accessed the key, the value that it should see there, and the last writer.
     const accessedBy = new Int32Array(keys.length).fill(-1);
     const expected = new Int32Array(keys.length);
     const writtenBy = new Int32Array(keys.length).fill(-1);
-    const own: number[] = [];
+    const readVersions: number[] = [];
     for (let reader = 0; reader < length; reader++) {
       let count = 0;
       for (const version of written[reader]!) writtenBy[this.#allVersions[version]!.key] = reader;
-      for (let step = firsts.at(reader); outcomes.at(reader) === OK && stepKeys.at(step) >= 0; step++) {
+      for (let step = firstSteps.at(reader); outcomes.at(reader) === OK && stepKeys.at(step) >= 0; step++) {
         const key = stepKeys.at(step);
         const value = stepValues.at(step);
         const element = value >= 0 ? recording.canonicalElement(value) : reads.at(-1 - value) - 1;
@@ -156,31 +160,31 @@ class VersionIndexer {
         if (!isFirst) this.#recordMisread('internal', reader, key, expected[key]!, element);
         const source = this.#sourceOf(reader, key, element, isFirst);
         if (source < 0) continue;
-        own[count++] = source;
+        readVersions[count++] = source;
         const version = this.#allVersions[source]!;
         if (writtenBy[key] !== reader) version.readers = withItem(version.readers, reader);
         else if (version.updaters.at(-1) !== reader) version.updaters = withItem(version.updaters, reader);
       }
-      read.push(count === 0 ? EMPTY_LIST : own.slice(0, count));
+      read.push(count === 0 ? EMPTY_LIST : readVersions.slice(0, count));
     }
     return read;
   }
 
   /** Returns the version that a read returned, or -1 after recording why there is no single such version. */
   #sourceOf(reader: number, key: number, element: number, isFirst: boolean): number {
-    const { keys, writers, repeats } = this.#recording;
+    const { keys, writers, repeatedWrites } = this.#recording;
     const isInitial = element === keys[key]!.initial;
     const writer = element < 0 ? -1 : writers.at(element);
     if (isInitial && writer < 0) return key;
-    if (isInitial || (repeats.size > 0 && repeats.has(element)))
+    if (isInitial || (repeatedWrites.size > 0 && repeatedWrites.has(element)))
       return this.#sourceOfRepeated(reader, key, element, isFirst);
     if (writer !== reader && this.#versionOf[element]! >= 0) return this.#versionOf[element]!;
     return this.#recordUnreadable(reader, key, element, isFirst);
   }
 
   #sourceOfRepeated(reader: number, key: number, element: number, isFirst: boolean): number {
-    const { keys, writers, outcomes, repeats } = this.#recording;
-    const writes = repeats.get(element) ?? [element];
+    const { keys, writers, outcomes, repeatedWrites } = this.#recording;
+    const writes = repeatedWrites.get(element) ?? [element];
     let candidates = this.#candidates.get(element);
     if (candidates === undefined) {
       const versions = writes.map((write) => this.#versionOf[write]!).filter((version) => version >= 0);
@@ -234,12 +238,20 @@ function withItem(list: number[], item: number): number[] {
  * Including a transaction of unknown outcome never breaks a level by itself: it has no reads and no end, so it can be
  * ordered last.
  */
-function effectiveTransactions({ length, outcomes, writers, reads, repeats, values }: Recording): Uint8Array {
+function effectiveTransactions({
+  length,
+  outcomes,
+  writers,
+  reads,
+  repeatedWrites,
+  values,
+}: Recording): Uint8Array {
   const live = new Uint8Array(length);
   for (let one = 0; one < length; one++) if (outcomes.at(one) === OK) live[one] = 1;
   const wasRead = new Uint8Array(values.length);
   for (let read = 0; read < reads.length; read++) if (reads.at(read) > 0) wasRead[reads.at(read) - 1] = 1;
-  for (const [element, writes] of repeats) for (const write of writes) wasRead[write] = wasRead[element]!;
+  for (const [element, writes] of repeatedWrites)
+    for (const write of writes) wasRead[write] = wasRead[element]!;
   for (let element = 0; element < values.length; element++) {
     const writer = writers.at(element);
     if (wasRead[element] === 1 && writer >= 0 && outcomes.at(writer) === UNKNOWN) live[writer] = 1;

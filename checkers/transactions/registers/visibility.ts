@@ -43,7 +43,7 @@ export function deduceFromVisibility(
 
 /** Read atomic: a transaction sees the transactions that it read from. */
 function deduceFromReads(constraints: Constraints, budget: Budget): DeductionStatus {
-  const { all, byKey, read, written } = constraints.versions;
+  const { allVersions, byKey, read, writtenVersions } = constraints.versions;
   const readBy = new Int32Array(byKey.length).fill(-1);
   const readVersion = new Int32Array(byKey.length);
   const seenBy = new Int32Array(read.length).fill(-1);
@@ -53,25 +53,26 @@ function deduceFromReads(constraints: Constraints, budget: Budget): DeductionSta
    * writes, as a transaction that loads every key does.
    */
   const relevantWrites = (writer: number, reads: readonly number[]): readonly number[] => {
-    const writes = written[writer]!;
+    const writes = writtenVersions[writer]!;
     if (writes.length <= 8 * reads.length) return writes;
-    const index = indexes.get(writer) ?? new Map(writes.map((version) => [all[version]!.key, version]));
+    const index =
+      indexes.get(writer) ?? new Map(writes.map((version) => [allVersions[version]!.key, version]));
     indexes.set(writer, index);
-    return reads.flatMap((version) => index.get(all[version]!.key) ?? []);
+    return reads.flatMap((version) => index.get(allVersions[version]!.key) ?? []);
   };
   for (const [reader, reads] of read.entries()) {
     for (const version of reads) {
-      readBy[all[version]!.key] = reader;
-      readVersion[all[version]!.key] = version;
+      readBy[allVersions[version]!.key] = reader;
+      readVersion[allVersions[version]!.key] = version;
     }
     for (const source of reads) {
-      const { writer } = all[source]!;
+      const { writer } = allVersions[source]!;
       if (writer < 0 || seenBy[writer] === reader) continue;
       seenBy[writer] = reader;
       const writes = relevantWrites(writer, reads);
       budget.spend(4 * writes.length);
       for (const version of writes) {
-        const { key } = all[version]!;
+        const { key } = allVersions[version]!;
         if (readBy[key] !== reader || readVersion[key] === version) continue;
         if (readVersion[key] === key) return { version };
         constraints.orderVersions(version, readVersion[key]!, RULE_READER_SAW_WRITER);
@@ -92,8 +93,8 @@ interface ReadsByKey {
 }
 
 function observationsOf(constraints: Constraints, { positions }: NodeOrder, budget: Budget): ReadsByKey {
-  const { all, byKey } = constraints.versions;
-  budget.spend(10 * all.length);
+  const { allVersions, byKey } = constraints.versions;
+  budget.spend(10 * allVersions.length);
   const rows = new Int32Array(byKey.length + 1);
   const [versions, writtenAt, readAt] = [new Int32List(), new Int32List(), new Int32List()];
   const observe = (version: number, writer: number, node: number): void => {
@@ -102,7 +103,7 @@ function observationsOf(constraints: Constraints, { positions }: NodeOrder, budg
     readAt.push(positions[node]!);
   };
   const add = (version: number): void => {
-    const { writer, readers, updaters } = all[version]!;
+    const { writer, readers, updaters } = allVersions[version]!;
     if (readers.length > 0) observe(version, writer, constraints.nodeAfterReaders(version));
     for (const updater of updaters) observe(version, writer, updater);
   };
@@ -123,13 +124,14 @@ function deduceFromVectorClocks(
   sessions: readonly (readonly number[])[],
   budget: Budget,
 ): DeductionStatus {
-  const { all, written } = constraints.versions;
+  const { allVersions, writtenVersions } = constraints.versions;
   for (const session of sessions) {
     const byKey = new Map<number, { readonly versions: number[]; readonly positions: number[] }>();
     for (const writer of session) {
-      for (const version of written[writer]!) {
-        let writes = byKey.get(all[version]!.key);
-        if (writes === undefined) byKey.set(all[version]!.key, (writes = { versions: [], positions: [] }));
+      for (const version of writtenVersions[writer]!) {
+        let writes = byKey.get(allVersions[version]!.key);
+        if (writes === undefined)
+          byKey.set(allVersions[version]!.key, (writes = { versions: [], positions: [] }));
         writes.versions.push(version);
         writes.positions.push(positions[writer]!);
       }
@@ -161,7 +163,7 @@ function deduceFromViolations(
   { rows, versions, writtenAt, readAt }: ReadsByKey,
   budget: Budget,
 ): DeductionStatus {
-  const { all, byKey } = constraints.versions;
+  const { allVersions, byKey } = constraints.versions;
   const positionOf = (version: number): number => positions[constraints.commitOf(version)]!;
   // For each reachability query: the version that was read, and the write that its reader may have seen.
   const [observed, seen] = [new Int32List(), new Int32List()];
@@ -181,7 +183,7 @@ function deduceFromViolations(
   const answers = paths.answerQueries();
   for (let query = 0; query < answers.length; query++) {
     if (answers[query] === 0) continue;
-    if (all[observed.at(query)]!.writer < 0) return { version: seen.at(query) };
+    if (allVersions[observed.at(query)]!.writer < 0) return { version: seen.at(query) };
     constraints.orderVersions(seen.at(query), observed.at(query), RULE_READER_SAW_WRITER);
   }
   return answers.includes(1) ? 'partial' : 'unchanged';

@@ -17,9 +17,9 @@ export function isExecution(recording: Recording, events: Iterable<number>, orde
     begins,
     ends,
     processes,
-    finished,
+    committedTransactions,
     reads,
-    firstSteps: firsts,
+    firstSteps,
     stepKeys,
     stepValues,
   } = recording;
@@ -43,9 +43,13 @@ export function isExecution(recording: Recording, events: Iterable<number>, orde
     if (beganAt[one] !== 0 || outcomes.at(one) === FAILED) return false;
     beganAt[one] = now;
     if (previous[one]! >= 0 && isCommitted[previous[one]!] === 0) return false;
-    if (order === 'time' && settled < finished.length && ends.at(finished.at(settled)) < begins.at(one))
+    if (
+      order === 'time' &&
+      settled < committedTransactions.length &&
+      ends.at(committedTransactions.at(settled)) < begins.at(one)
+    )
       return false;
-    for (let step = firsts.at(one); stepKeys.at(step) >= 0; step++) {
+    for (let step = firstSteps.at(one); stepKeys.at(step) >= 0; step++) {
       const key = stepKeys.at(step);
       const value = stepValues.at(step);
       if (value >= 0) {
@@ -59,8 +63,9 @@ export function isExecution(recording: Recording, events: Iterable<number>, orde
   const commit = (one: number): boolean => {
     if (beganAt[one] === 0 || isCommitted[one] === 1) return false;
     isCommitted[one] = 1;
-    while (settled < finished.length && isCommitted[finished.at(settled)] === 1) settled++;
-    for (let step = firsts.at(one); stepKeys.at(step) >= 0; step++) {
+    while (settled < committedTransactions.length && isCommitted[committedTransactions.at(settled)] === 1)
+      settled++;
+    for (let step = firstSteps.at(one); stepKeys.at(step) >= 0; step++) {
       const key = stepKeys.at(step);
       if (stepValues.at(step) < 0) continue;
       if (writtenAt[key]! > beganAt[one]! && writtenAt[key] !== now) return false;
@@ -74,5 +79,5 @@ export function isExecution(recording: Recording, events: Iterable<number>, orde
     now++;
     if (!((event & 1) === 0 ? begin(event >> 1) : commit(event >> 1))) return false;
   }
-  return settled === finished.length;
+  return settled === committedTransactions.length;
 }

@@ -9,7 +9,7 @@ interface Comparison {
   readonly level: Level;
   /** Whether the level holds by definition. */
   readonly holds: boolean;
-  readonly found: 'holds' | 'broken' | 'undecided';
+  readonly actual: 'holds' | 'broken' | 'undecided';
 }
 
 /** The maximum number of register write orders to try. */
@@ -27,12 +27,15 @@ export function compareWithBruteForce(
   const details = checker.finish().details as unknown as TransactionsDetails | null;
   if (details === null) return [];
   const isKnown = initial === null && ops.every(({ type }) => type === 'ok' || type === 'invoke');
-  const some = on === 'registers' && isKnown ? holdsInSomeOrder(ops, MAX_ORDERS) : undefined;
-  const wanted = new Map<Level, boolean>([...(some ?? []), ...holdsByDefinition(ops, initial)]);
-  return [...wanted].map(([level, holds]) => ({
+  const verdictsByOrder = on === 'registers' && isKnown ? holdsInSomeOrder(ops, MAX_ORDERS) : undefined;
+  const expectedVerdicts = new Map<Level, boolean>([
+    ...(verdictsByOrder ?? []),
+    ...holdsByDefinition(ops, initial),
+  ]);
+  return [...expectedVerdicts].map(([level, holds]) => ({
     level,
     holds,
-    found: details.undecided.includes(level)
+    actual: details.undecided.includes(level)
       ? 'undecided'
       : details.broken.some((one) => implies(level, one.level as Level))
         ? 'broken'
@@ -41,9 +44,14 @@ export function compareWithBruteForce(
 }
 
 /** Describes the first disagreement, or returns undefined if there is none. */
-export function describeFirstDifference(ops: readonly Op[], all: readonly Comparison[]): string | undefined {
-  const wrong = all.find(({ holds, found }) => found !== 'undecided' && holds !== (found === 'holds'));
-  if (wrong === undefined) return undefined;
+export function describeFirstDifference(
+  ops: readonly Op[],
+  comparisons: readonly Comparison[],
+): string | undefined {
+  const mismatch = comparisons.find(
+    ({ holds, actual }) => actual !== 'undecided' && holds !== (actual === 'holds'),
+  );
+  if (mismatch === undefined) return undefined;
   const lines = ops.map(({ process, type, value }) => JSON.stringify([process, type, value]));
-  return `${wrong.level} ${wrong.holds ? 'holds' : 'is broken'}, and the checker says ${wrong.found}:\n${lines.join('\n')}`;
+  return `${mismatch.level} ${mismatch.holds ? 'holds' : 'is broken'}, and the checker says ${mismatch.actual}:\n${lines.join('\n')}`;
 }

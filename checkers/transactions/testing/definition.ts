@@ -37,7 +37,7 @@ export function holdsByDefinition(ops: readonly Op[], initial: Json = null): Rea
       steps: (isKnown ? end : op).value as unknown as Transaction['steps'],
     });
   }
-  const known = transactions.filter(({ end }) => end !== Infinity);
+  const completedTransactions = transactions.filter(({ end }) => end !== Infinity);
   const unknown = transactions.filter(({ end }) => end === Infinity);
   const start: State = new Map(
     transactions
@@ -52,7 +52,7 @@ export function holdsByDefinition(ops: readonly Op[], initial: Json = null): Rea
     ] as const) {
       // Try every subset of the transactions of unknown outcome.
       const choices = Array.from({ length: 2 ** unknown.length }, (_, chosen) => [
-        ...known,
+        ...completedTransactions,
         ...unknown.filter((_, bit) => (chosen >> bit) & 1),
       ]);
       holds.set(
@@ -65,7 +65,7 @@ export function holdsByDefinition(ops: readonly Op[], initial: Json = null): Rea
 }
 
 function hasSchedule(
-  all: readonly Transaction[],
+  transactions: readonly Transaction[],
   order: OrderConstraint,
   isSerial: boolean,
   start: State,
@@ -73,27 +73,27 @@ function hasSchedule(
   const comesBefore = (one: Transaction, other: Transaction): boolean =>
     one.end < other.begin && (order === 'time' || (order === 'session' && one.process === other.process));
   const search = (
-    waiting: readonly Transaction[],
+    waitingTransactions: readonly Transaction[],
     running: ReadonlyMap<Transaction, State>,
-    committed: State,
+    committedState: State,
   ): boolean => {
-    if (waiting.length === 0 && running.size === 0) return true;
+    if (waitingTransactions.length === 0 && running.size === 0) return true;
     for (const [one, snapshot] of running) {
-      const after = tryCommit(one, snapshot, committed);
+      const after = tryCommit(one, snapshot, committedState);
       if (after === undefined) continue;
       const rest = new Map(running);
       rest.delete(one);
-      if (search(waiting, rest, after)) return true;
+      if (search(waitingTransactions, rest, after)) return true;
     }
     if (isSerial && running.size > 0) return false;
-    return waiting.some((one) => {
-      const isTooEarly = [...waiting, ...running.keys()].some((other) => comesBefore(other, one));
-      if (isTooEarly || !readsMatchSnapshot(one, committed)) return false;
-      const rest = waiting.filter((other) => other !== one);
-      return search(rest, new Map(running).set(one, committed), committed);
+    return waitingTransactions.some((one) => {
+      const isTooEarly = [...waitingTransactions, ...running.keys()].some((other) => comesBefore(other, one));
+      if (isTooEarly || !readsMatchSnapshot(one, committedState)) return false;
+      const rest = waitingTransactions.filter((other) => other !== one);
+      return search(rest, new Map(running).set(one, committedState), committedState);
     });
   };
-  return search(all, new Map(), start);
+  return search(transactions, new Map(), start);
 }
 
 /** Whether the transaction's reads match this snapshot plus its own appends. */
@@ -111,11 +111,11 @@ function readsMatchSnapshot({ steps, end }: Transaction, snapshot: State): boole
 }
 
 /** First committer wins: returns undefined if another transaction appended to the same list since the snapshot. */
-function tryCommit({ steps }: Transaction, snapshot: State, committed: State): State | undefined {
-  const after = new Map(committed);
+function tryCommit({ steps }: Transaction, snapshot: State, committedState: State): State | undefined {
+  const after = new Map(committedState);
   for (const [f, key, value] of steps) {
     if (f === 'r') continue;
-    if ((snapshot.get(key) ?? []).length !== (committed.get(key) ?? []).length) return undefined;
+    if ((snapshot.get(key) ?? []).length !== (committedState.get(key) ?? []).length) return undefined;
     after.set(key, [...(after.get(key) ?? []), value]);
   }
   return after;

@@ -28,11 +28,11 @@ export function findWrongVerdict(seed: number): string | undefined {
       // The checker documents this shape for its details.
       const { broken, undecided } = details as unknown as TransactionsDetails;
       const isBroken = (level: Level): boolean => broken.some((one) => implies(level, one.level as Level));
-      const what = `a store of ${on} that is ${isolation}, seed ${seed}: ${summary}`;
-      if (isBroken(isolation)) return what;
+      const description = `a store of ${on} that is ${isolation}, seed ${seed}: ${summary}`;
+      if (isBroken(isolation)) return description;
       // Every level must be decided on lists. On registers some may stay undecided.
-      if (on === 'lists' && undecided.length > 0) return what;
-      if (lacking !== undefined && !isBroken(lacking) && !undecided.includes(lacking)) return what;
+      if (on === 'lists' && undecided.length > 0) return description;
+      if (lacking !== undefined && !isBroken(lacking) && !undecided.includes(lacking)) return description;
     }
   }
   return undefined;

@@ -39,14 +39,14 @@ export function randomTransactions(
   // Generate read results once all appends are known, so that most results are plausible.
   for (const { steps } of transactions) {
     const lengths: { [key: string]: number } = {};
-    const own: { [key: string]: number[] } = { x: [], y: [] };
+    const ownWrites: { [key: string]: number[] } = { x: [], y: [] };
     for (const step of steps) {
-      if (!step.isRead) own[step.key]!.push(Number(step.value));
+      if (!step.isRead) ownWrites[step.key]!.push(Number(step.value));
       else {
-        const mine = own[step.key]!;
-        const others = lists[step.key]!.filter((element) => !mine.includes(element));
+        const ownElements = ownWrites[step.key]!;
+        const others = lists[step.key]!.filter((element) => !ownElements.includes(element));
         lengths[step.key] ??= choose(others.length + 1);
-        const list = [...others.slice(0, lengths[step.key]), ...mine];
+        const list = [...others.slice(0, lengths[step.key]), ...ownElements];
         step.value = on === 'lists' ? list : (list.at(-1) ?? null);
       }
     }

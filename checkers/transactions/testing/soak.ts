@@ -16,13 +16,13 @@ for (let at = 0; at < historyCount; at++) {
   // Brute force is slow for six transactions, so few histories are that long.
   const ops = randomTransactions(seed + at, on, at % 10 === 0 ? 6 : 4);
   const found = compareWithBruteForce(ops, on);
-  const wrong = describeFirstDifference(ops, found);
-  if (wrong !== undefined) exitWithError(`seed ${seed + at}, ${on}: ${wrong}`);
-  undecidedCount += found.filter((one) => one.found === 'undecided').length;
+  const problem = describeFirstDifference(ops, found);
+  if (problem !== undefined) exitWithError(`seed ${seed + at}, ${on}: ${problem}`);
+  undecidedCount += found.filter((one) => one.actual === 'undecided').length;
 }
 for (let at = 0; at < historyCount / 10_000; at++) {
-  const wrong = findWrongVerdict(seed + at);
-  if (wrong !== undefined) exitWithError(wrong);
+  const problem = findWrongVerdict(seed + at);
+  if (problem !== undefined) exitWithError(problem);
 }
 console.log(`no difference; ${undecidedCount} levels undecided`);
 

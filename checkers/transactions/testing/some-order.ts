@@ -16,11 +16,11 @@ export function holdsInSomeOrder(ops: readonly Op[], limit: number): ReadonlyMap
   const writes = new Map<string, number[][]>();
   for (const { type, value } of ops) {
     if (type !== 'invoke') continue;
-    const mine = new Map<string, number[]>();
+    const ownWrites = new Map<string, number[]>();
     for (const [f, key, element] of value as unknown as readonly MicroOp[]) {
-      if (f === 'w') mine.set(key, [...(mine.get(key) ?? []), Number(element)]);
+      if (f === 'w') ownWrites.set(key, [...(ownWrites.get(key) ?? []), Number(element)]);
     }
-    for (const [key, elements] of mine) writes.set(key, [...(writes.get(key) ?? []), elements]);
+    for (const [key, elements] of ownWrites) writes.set(key, [...(writes.get(key) ?? []), elements]);
   }
   let orders: ReadonlyMap<string, readonly number[]>[] = [new Map()];
   for (const [key, runs] of writes) {
@@ -46,8 +46,8 @@ export function holdsInSomeOrder(ops: readonly Op[], limit: number): ReadonlyMap
       else if (!broken.some((one) => implies(level, one.level as Level))) holds.add(level);
     }
   }
-  const known = LEVELS.filter((level) => holds.has(level) || !open.has(level));
-  return new Map(known.map((level) => [level, holds.has(level)]));
+  const decidedLevels = LEVELS.filter((level) => holds.has(level) || !open.has(level));
+  return new Map(decidedLevels.map((level) => [level, holds.has(level)]));
 }
 
 function permutations<T>(items: readonly T[]): readonly (readonly T[])[] {
@@ -58,15 +58,15 @@ function permutations<T>(items: readonly T[]): readonly (readonly T[])[] {
 }
 
 function toListSteps(op: Op, order: ReadonlyMap<string, readonly number[]>): readonly MicroOp[] {
-  const own = new Map<string, Json>();
+  const ownWrites = new Map<string, Json>();
   return (op.value as unknown as readonly MicroOp[]).map(([f, key, value]): MicroOp => {
     if (f === 'w') {
-      own.set(key, value);
+      ownWrites.set(key, value);
       return ['append', key, value];
     }
     if (op.type !== 'ok') return ['r', key, null];
     // On a register, unlike on a list, reading the transaction's own write reveals nothing about other writers.
-    if (own.get(key) === value) return ['r', `nothing of ${key}`, []];
+    if (ownWrites.get(key) === value) return ['r', `nothing of ${key}`, []];
     const list = order.get(key) ?? [];
     return ['r', key, list.slice(0, list.indexOf(Number(value)) + 1)];
   });

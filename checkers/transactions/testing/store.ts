@@ -77,8 +77,8 @@ export function simulate({
   const store: Store = STORES_BY_LEVEL[isolation];
   const ops: Op[] = [];
   const open: (OpenTransaction | undefined)[] = Array.from({ length: CLIENTS }, () => undefined);
-  let named = 0;
-  const fresh = (): Key => ({ name: `k${++named}`, values: [], commits: [], writeCount: 0 });
+  let keyCount = 0;
+  const fresh = (): Key => ({ name: `k${++keyCount}`, values: [], commits: [], writeCount: 0 });
   const all: Key[] = [];
   const hot = Array.from({ length: hotKeys }, fresh);
   let clock = 0;
@@ -105,9 +105,9 @@ export function simulate({
     const writes = keys.filter((_, at) => (steps[at] as readonly Json[])[0] !== 'r');
     if (store.abortsWriteConflicts && writes.some((key) => (key.commits.at(-1) ?? 0) > began))
       return undefined;
-    const look = (): number => store.reads({ began, now, isUpdate: writes.length > 0 }, draw);
+    const readTime = (): number => store.reads({ began, now, isUpdate: writes.length > 0 }, draw);
     const now = clock++;
-    const one = look();
+    const one = readTime();
     return steps.map((step, at): Json => {
       const [f, name, value] = step as readonly [string, string, number];
       const { values, commits } = keys[at]!;
@@ -117,23 +117,23 @@ export function simulate({
         return step;
       }
       // A transaction locks the keys that it writes. It sees its own writes and earlier commits.
-      const upTo = store.readsOneSnapshot ? one : writes.includes(keys[at]!) ? now : look();
+      const upTo = store.readsOneSnapshot ? one : writes.includes(keys[at]!) ? now : readTime();
       const seen = values.filter((_, place) => commits[place]! <= upTo || commits[place] === clock);
       return [f, name, objectType === 'lists' ? seen : (seen.at(-1) ?? null)];
     });
   };
-  for (let begun = 0; begun < transactions || open.some((one) => one !== undefined);) {
+  for (let startedCount = 0; startedCount < transactions || open.some((one) => one !== undefined);) {
     const client = draw(CLIENTS);
-    const mine = open[client];
-    if (mine === undefined) {
-      if (begun++ >= transactions) continue;
+    const transaction = open[client];
+    if (transaction === undefined) {
+      if (startedCount++ >= transactions) continue;
       open[client] = begin();
       record(client, 'invoke', open[client].steps);
       continue;
     }
     open[client] = undefined;
-    const answer = draw(100) < ABORT_PERCENT ? undefined : commit(mine);
-    record(client, answer === undefined ? 'fail' : 'ok', answer ?? mine.steps);
+    const answer = draw(100) < ABORT_PERCENT ? undefined : commit(transaction);
+    record(client, answer === undefined ? 'fail' : 'ok', answer ?? transaction.steps);
   }
   for (const { name, values } of [...all, ...hot]) {
     record(0, 'invoke', [['r', name, null]]);

@@ -1,6 +1,6 @@
 /** `faultline check HISTORY...`: checks recorded histories offline, including those written by other tools. */
 import { Command, InvalidArgumentError, Option } from 'commander';
-import { CHECK_MEMORY, CHECK_TIMEOUT_MS } from '../../judge/limits.ts';
+import { CHECK_MEMORY_BYTES, CHECK_TIMEOUT_MS } from '../../judge/limits.ts';
 import { formatDuration, parseDuration } from '../../fields/units.ts';
 import { withInterpretationOptions, type InterpretationNames } from '../options/interpretation-options.ts';
 import type { CheckCliOptions } from './check.ts';
@@ -31,7 +31,7 @@ export function checkCommand(names: InterpretationNames): Command {
         'memory limit of the process, such as 512MB; a check that exceeds it is unknown. Without this option, only each search for a valid order of operations is limited',
       )
         .argParser(toBytes)
-        .default(CHECK_MEMORY, '1GB'),
+        .default(CHECK_MEMORY_BYTES, '1GB'),
     )
     .addOption(
       new Option(

@@ -9,17 +9,22 @@ import type { Report } from './report.ts';
 export interface InterruptedCheck {
   readonly limit: 'timeout' | 'memory';
   /** The results so far. Undefined if the history had not yet been interpreted. */
-  readonly partial: PartialReport | undefined;
+  readonly partialReport: PartialReport | undefined;
   /** How much of the history the current pass had read. */
   readonly bytes: number;
 }
 
 export function reportAtLimit(
   history: string,
-  { limit, partial, bytes }: InterruptedCheck,
+  { limit, partialReport, bytes }: InterruptedCheck,
   checkRequest: CheckRequest,
 ): Report {
-  const { prepared, explanation, judged, pending = [checkRequest.checker ?? 'reading'] } = partial ?? {};
+  const {
+    prepared,
+    explanation,
+    judged,
+    pending = [checkRequest.checker ?? 'reading'],
+  } = partialReport ?? {};
   const name =
     limit === 'timeout'
       ? `the time limit of ${formatDuration(checkRequest.timeout)}`

@@ -16,8 +16,10 @@ const MAX_MEMORY_SHARE = 0.75;
  * Returns the heap size in MB for a history of `bytes`, or undefined if the current limit suffices or cannot be raised.
  */
 export function requiredHeapMb(bytes: number, limit: number, memory: number): number | undefined {
-  const most = MAX_MEMORY_SHARE * memory;
-  return HEAP_PER_HISTORY_BYTE * bytes > limit && most > 1.1 * limit ? Math.round(most / 2 ** 20) : undefined;
+  const maxBytes = MAX_MEMORY_SHARE * memory;
+  return HEAP_PER_HISTORY_BYTE * bytes > limit && maxBytes > 1.1 * limit
+    ? Math.round(maxBytes / 2 ** 20)
+    : undefined;
 }
 
 /** Returns the heap size in MB that `files` need, or undefined if the current limit suffices or the user has set it. */
@@ -26,7 +28,7 @@ export function largerHeap(files: readonly string[]): number | undefined {
     /max[-_]old[-_]space[-_]size/.test(text),
   );
   if (isSet) return undefined;
-  const bytes = files.reduce((most, file) => Math.max(most, sizeOf(file)), 0);
+  const bytes = files.reduce((max, file) => Math.max(max, sizeOf(file)), 0);
   // The container's memory limit. Without a limit, Node returns 0 or a value above the physical memory.
   const allowed = process.constrainedMemory() || Infinity;
   return requiredHeapMb(bytes, getHeapStatistics().heap_size_limit, Math.min(totalmem(), allowed));

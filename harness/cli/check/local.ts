@@ -3,7 +3,7 @@ import { HistoryFormatError } from '../../../history/reader.ts';
 import { AmbiguousHistoryError } from '../../interpret/ambiguous-history-error.ts';
 import type { Progress } from '../../judge/check-progress.ts';
 import { prepare, type PreparedHistory, type CheckRequest } from '../../judge/prepare.ts';
-import { judgePrepared, type HistorySupervisor } from '../../judge/judged.ts';
+import { judgePreparedHistory, type HistorySupervisor } from '../../judge/judged.ts';
 import type { Report } from './report.ts';
 
 /** Both methods reject with an error for which `isUsageError` is true if the history cannot be read or interpreted. */
@@ -32,18 +32,18 @@ export class LocalChecks implements HistoryChecks {
   async check(
     path: string,
     supervisor?: HistorySupervisor,
-    onPrepared?: (prepared: PreparedHistory) => void,
+    onPrepared?: (preparedHistory: PreparedHistory) => void,
   ): Promise<Report> {
     const first =
       this.#validatedHistories.get(path) ?? (await prepare(path, this.#checkRequest, false, this.#progress));
     onPrepared?.(first);
-    const { prepared, ...result } = await judgePrepared(
+    const { preparedHistory, ...result } = await judgePreparedHistory(
       first,
       this.#checkRequest,
       this.#progress,
       supervisor,
     );
-    return { history: prepared.history, prepared: interpretationOf(prepared), ...result };
+    return { history: preparedHistory.history, prepared: interpretationOf(preparedHistory), ...result };
   }
 
   close(): Promise<void> {

@@ -56,11 +56,11 @@ export function reportLines(report: Report): readonly string[] {
   const { history, prepared, judged, explanation, otherChoice, omitted } = report;
   const { verdict, torn, changes } = judged;
   const checks = judged.checks as readonly CheckResult[];
-  const about = prepared === undefined ? '' : chalk.dim(` · ${printableLine(prepared.about)}`);
+  const interpretationText = prepared === undefined ? '' : chalk.dim(` · ${printableLine(prepared.about)}`);
   const notes = prepared === undefined ? changes : [describeSources(prepared.meaning), ...changes];
   const hint = otherChoice && `With ${otherChoice.option} it is ${otherChoice.verdict}: ${otherChoice.why}.`;
   return [
-    `${chalk.bold(printableLine(history))} ${verdict}${about}`,
+    `${chalk.bold(printableLine(history))} ${verdict}${interpretationText}`,
     ...notes.map((note) => chalk.dim(`  ${printableLine(note)}`)),
     ...(torn === undefined ? [] : [chalk.yellow(`line ${torn.line} is truncated and was ignored`)]),
     ...warningLines(checks),

@@ -11,10 +11,10 @@ export function serve(): void {
   const { checkRequest, needsAllKeys } = workerData as WorkerSetup;
   const post = (message: WorkerMessage): void => parentPort!.postMessage(message);
   const postPartial = (partial: PartialReport): void => post({ kind: 'partial', partial });
-  const sendable = needsAllKeys ? <T>(judged: T): T => judged : withoutValidKeys;
+  const sendable = needsAllKeys ? <T>(judgeResult: T): T => judgeResult : withoutValidKeys;
   const checks = new LocalChecks(checkRequest, {
     read: (_, bytes) => post({ kind: 'read', bytes }),
-    checked: (_, decided, keys) => post({ kind: 'checked', decided, keys }),
+    reportDecidedKeys: (_, decided, keys) => post({ kind: 'checked', decided, keys }),
     clear: () => {},
   });
 
@@ -22,8 +22,13 @@ export function serve(): void {
     const supervisor: HistorySupervisor = {
       deadline: timeLeft === undefined ? undefined : performance.now() + timeLeft,
       spareMemory: memory === undefined ? undefined : () => memory - process.memoryUsage.rss(),
-      onPartial: (prepared, judged, pending, explanation) =>
-        postPartial({ prepared: interpretationOf(prepared), judged: sendable(judged), pending, explanation }),
+      onPartial: (prepared, judgeResult, pending, explanation) =>
+        postPartial({
+          prepared: interpretationOf(prepared),
+          judged: sendable(judgeResult),
+          pending,
+          explanation,
+        }),
     };
     const report = await checks.check(path, supervisor, (prepared) =>
       postPartial({
@@ -54,12 +59,12 @@ export function serve(): void {
 /**
  * Omits the results of valid keys, except the first key, because copying a million keys between threads takes seconds.
  */
-function withoutValidKeys<T extends Pick<JudgeResult, 'checks'>>(judged: T): T {
-  const keys = keysOf(judged).filter(({ verdict }, at) => at === 0 || verdict !== 'valid');
-  const checks = judged.checks.map((check) =>
+function withoutValidKeys<T extends Pick<JudgeResult, 'checks'>>(judgeResult: T): T {
+  const keys = keysOf(judgeResult).filter(({ verdict }, at) => at === 0 || verdict !== 'valid');
+  const checks = judgeResult.checks.map((check) =>
     check.checker === 'linearizable' && keys.length > 0
       ? { ...check, details: { ...(check.details as object), keys } }
       : check,
   );
-  return { ...judged, checks };
+  return { ...judgeResult, checks };
 }

@@ -24,15 +24,15 @@ const STALE_READ_HISTORY =
 writeFileSync(join(folder, 'stale.jsonl'), STALE_READ_HISTORY);
 
 test('--timeout and --memory do not change the result if they are not reached, also for standard input', async () => {
-  const [plain, limited] = await Promise.all([
+  const [unlimited, limited] = await Promise.all([
     runCheck(['-'], STALE_READ_HISTORY),
     runCheck(['-', '--timeout', '1m', '--memory', '1GB'], STALE_READ_HISTORY),
   ]);
-  expect(plain.stdout).toContain('stale read');
-  expect([limited.exitCode, limited.stdout]).toEqual([1, plain.stdout]);
+  expect(unlimited.stdout).toContain('stale read');
+  expect([limited.exitCode, limited.stdout]).toEqual([1, unlimited.stdout]);
 });
 
-test('a malformed history is a usage error under a limit too', async () => {
+test('`check` reports a malformed history as a usage error, also with a resource limit', async () => {
   const { exitCode, stderr } = await runCheck(
     ['-', '--timeout', '1m'],
     `${STALE_READ_HISTORY}{"process":\n${STALE_READ_HISTORY}`,
@@ -70,9 +70,18 @@ test.each([
   'when a time or memory limit ends `check`, a %s result of %s with the checks %j unfinished gives the verdict %s',
   (checker, verdict, pending, expected, isOmitted) => {
     const checks = [{ checker, verdict, summary: '', details: null }];
-    const judged = { ops: 1, checks, torn: undefined, format: 'jsonl', changes: [] } as const;
-    const partial: PartialReport = { prepared: undefined, explanation: undefined, judged, pending };
-    const report = reportAtLimit('h', { limit: 'timeout', partial, bytes: 0 }, { timeout: 5000, memory: 1 });
+    const judgeResult = { ops: 1, checks, torn: undefined, format: 'jsonl', changes: [] } as const;
+    const partialReport: PartialReport = {
+      prepared: undefined,
+      explanation: undefined,
+      judged: judgeResult,
+      pending,
+    };
+    const report = reportAtLimit(
+      'h',
+      { limit: 'timeout', partialReport, bytes: 0 },
+      { timeout: 5000, memory: 1 },
+    );
     expect(report.judged.verdict).toBe(expected);
     expect(reportLines(report).join('\n').includes('The explanation did not finish')).toBe(isOmitted);
   },

@@ -23,9 +23,9 @@ const GRACE_SHARE = 0.05;
 const MAX_START_MS = 1000;
 const POLL_MS = 5;
 /** The memory that the check may always use on top of what Node.js itself needs, however small `--memory` is. */
-const MIN_CHECK_MEMORY = 24 * MB;
+const MIN_CHECK_MEMORY_BYTES = 24 * MB;
 
-export interface SupervisedOptions extends WorkerSetup {
+export interface SupervisedCheckOptions extends WorkerSetup {
   /** The worker's heap limit in MB. Defaults to that of the main thread. */
   readonly heap: number | undefined;
   readonly progress: Progress;
@@ -33,7 +33,7 @@ export interface SupervisedOptions extends WorkerSetup {
 }
 
 export class SupervisedChecks implements HistoryChecks {
-  readonly #options: SupervisedOptions;
+  readonly #options: SupervisedCheckOptions;
   #worker: Worker | undefined;
   #isFirstTask = true;
   /** The limit of resident memory. Set when the first worker has started. */
@@ -41,7 +41,7 @@ export class SupervisedChecks implements HistoryChecks {
   /** For each validated path: the time that validation took in ms, or the report if validation reached a limit. */
   readonly #validationResults = new Map<string, number | Report>();
 
-  constructor(options: SupervisedOptions) {
+  constructor(options: SupervisedCheckOptions) {
     this.#options = options;
   }
 
@@ -61,33 +61,33 @@ export class SupervisedChecks implements HistoryChecks {
     this.#worker = undefined;
   }
 
-  async #runTask(kind: CheckTask['kind'], path: string, spent: number): Promise<Report | undefined> {
+  async #runTask(kind: CheckTask['kind'], path: string, elapsedMs: number): Promise<Report | undefined> {
     const { checkRequest } = this.#options;
     const history = resolveHistoryPath(path);
     const worker = (this.#worker ??= await this.#start());
     // The startup time of the process counts towards the first history's timeout, so that the command ends in time.
-    if (this.#isFirstTask) spent += Math.min(performance.now(), MAX_START_MS, checkRequest.timeout / 4);
+    if (this.#isFirstTask) elapsedMs += Math.min(performance.now(), MAX_START_MS, checkRequest.timeout / 4);
     this.#isFirstTask = false;
     const deadline = checkRequest.isTimeoutDefault
       ? undefined
-      : performance.now() + checkRequest.timeout - spent;
+      : performance.now() + checkRequest.timeout - elapsedMs;
     const abort = new AbortController();
-    const known: CheckProgress = { partial: undefined, bytes: 0, lastRead: 0 };
+    const checkProgress: CheckProgress = { partialReport: undefined, bytes: 0, lastRead: 0 };
     const work = async (): Promise<Report | undefined> => {
       const isStream = isReadOnce(history) && !statSync(history).isDirectory();
       const copy = isStream ? { path: history, fd: await openKeptCopy(history, abort.signal) } : undefined;
       const timeLeft = deadline && deadline - performance.now();
       worker.postMessage({ kind, path, copy, timeLeft, memory: this.#memoryLimit } satisfies CheckTask);
-      return this.#awaitResult(worker, history, known);
+      return this.#awaitResult(worker, history, checkProgress);
     };
     try {
       const outcome = await Promise.race([
         work(),
-        this.#awaitLimit(deadline ?? Infinity, known, abort.signal),
+        this.#awaitLimit(deadline ?? Infinity, checkProgress, abort.signal),
       ]);
       if (typeof outcome !== 'string') return outcome;
       await this.close();
-      return reportAtLimit(history, { limit: outcome, ...known }, checkRequest);
+      return reportAtLimit(history, { limit: outcome, ...checkProgress }, checkRequest);
     } finally {
       abort.abort();
       worker.removeAllListeners('message').removeAllListeners('error');
@@ -109,22 +109,24 @@ export class SupervisedChecks implements HistoryChecks {
     });
     await new Promise((resolve, reject) => worker.once('message', resolve).once('error', reject));
     if (memory !== undefined) {
-      this.#memoryLimit ??= Math.max(memory, process.memoryUsage.rss() + MIN_CHECK_MEMORY);
+      this.#memoryLimit ??= Math.max(memory, process.memoryUsage.rss() + MIN_CHECK_MEMORY_BYTES);
       // Restrain heap growth: by default the heap may grow to four times its live size between collections.
       setFlagsFromString('--heap-growing-percent=25');
     }
     return worker;
   }
 
-  /** Resolves with the worker's result, and keeps `known` up to date until then. */
-  #awaitResult(worker: Worker, history: string, known: CheckProgress): Promise<Report | undefined> {
+  /** Resolves with the worker's result, and keeps `checkProgress` up to date until then. */
+  #awaitResult(worker: Worker, history: string, checkProgress: CheckProgress): Promise<Report | undefined> {
     const { progress, onPartial } = this.#options;
     return new Promise((resolve, reject) => {
       worker.on('error', reject).on('message', (message: WorkerMessage) => {
-        if (message.kind === 'read') known.lastRead = performance.now();
-        if (message.kind === 'read') progress.read(history, (known.bytes = message.bytes));
-        else if (message.kind === 'checked') progress.checked(history, message.decided, message.keys);
-        else if (message.kind === 'partial') onPartial(history, (known.partial = message.partial));
+        if (message.kind === 'read') checkProgress.lastRead = performance.now();
+        if (message.kind === 'read') progress.read(history, (checkProgress.bytes = message.bytes));
+        else if (message.kind === 'checked')
+          progress.reportDecidedKeys(history, message.decided, message.keys);
+        else if (message.kind === 'partial')
+          onPartial(history, (checkProgress.partialReport = message.partial));
         else if (message.kind === 'refused') reject(new AmbiguousHistoryError(message.message));
         else if (message.kind === 'done') resolve(message.report);
       });
@@ -134,7 +136,7 @@ export class SupervisedChecks implements HistoryChecks {
   /** Resolves when a limit is reached. */
   #awaitLimit(
     deadline: number,
-    known: CheckProgress,
+    checkProgress: CheckProgress,
     signal: AbortSignal,
   ): Promise<InterruptedCheck['limit']> {
     const end = deadline + Math.max(GRACE_MS, GRACE_SHARE * this.#options.checkRequest.timeout);
@@ -143,7 +145,9 @@ export class SupervisedChecks implements HistoryChecks {
       const poll = (): void => {
         // Skip the grace period if the worker is still reading a large file, because no result will arrive in time.
         const isReading =
-          known.lastRead > deadline && known.bytes > MB && known.partial?.judged === undefined;
+          checkProgress.lastRead > deadline &&
+          checkProgress.bytes > MB &&
+          checkProgress.partialReport?.judged === undefined;
         if (isReading || performance.now() > end) resolve('timeout');
         else if (memory !== undefined && process.memoryUsage.rss() > memory) resolve('memory');
       };
@@ -154,7 +158,7 @@ export class SupervisedChecks implements HistoryChecks {
 }
 
 interface CheckProgress {
-  partial: InterruptedCheck['partial'];
+  partialReport: InterruptedCheck['partialReport'];
   bytes: number;
   /** When the worker last reported that it was reading. */
   lastRead: number;

@@ -33,8 +33,8 @@ Examples:
       // Read the raw arguments, because the words to complete may look like options of this command.
       const words = process.argv.slice(process.argv.indexOf('complete') + 1);
       if (words[0] === '--') {
-        const { completeWords: answer } = await import('./completions.ts');
-        stdout.columns(await answer(commands, words.slice(1)));
+        const { completeWords } = await import('./completions.ts');
+        stdout.columns(await completeWords(commands, words.slice(1)));
         return;
       }
       const shell = SHELLS.find((name) => name === words[0]);

@@ -26,8 +26,8 @@ beforeEach(() => {
     'results/b/2026-01-02T000000Z-1/history.jsonl',
     'results/b/empty/x',
   ];
-  const odd = ['plans/\u001b[31m.yaml', 'plans/$(touch pwned).yaml', 'plans/a;b.yaml'];
-  for (const file of [...files, ...runs, ...odd]) {
+  const unsafeNames = ['plans/\u001b[31m.yaml', 'plans/$(touch pwned).yaml', 'plans/a;b.yaml'];
+  for (const file of [...files, ...runs, ...unsafeNames]) {
     mkdirSync(join(folder, file, '..'), { recursive: true });
     writeFileSync(join(folder, file), '');
   }

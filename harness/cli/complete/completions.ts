@@ -26,7 +26,7 @@ type CompletionLine = readonly string[];
 
 interface Suggestion {
   readonly value: string;
-  readonly about: string;
+  readonly description: string;
 }
 type SuggestionSource = () => readonly Suggestion[] | Promise<readonly Suggestion[]>;
 
@@ -51,20 +51,20 @@ export async function completeWords(
   const option = optionOf(flag ?? after.at(-2));
   if (takesValue(option)) {
     if (/<(dir|file)>/.test(option.flags)) return [COMPLETE_FILES];
-    return matchingLines(await forOption(option)(), value ?? typed);
+    return matchingLines(await suggestionsForOption(option)(), value ?? typed);
   }
   if (typed.startsWith('-')) {
     return matchingLines(
-      options.flatMap(({ long, description }) => (long ? [{ value: long, about: description }] : [])),
+      options.flatMap(({ long, description }) => (long ? [{ value: long, description }] : [])),
       typed,
     );
   }
-  const given = after
+  const positionals = after
     .slice(0, -1)
     .filter((word, i) => !word.startsWith('-') && !takesValue(optionOf(after[i - 1])));
-  const argument = command.registeredArguments[given.length] ?? command.registeredArguments.at(-1);
-  if (argument === undefined || (given.length > 0 && !argument.variadic)) return [NO_FILES];
-  return matchingLines(await forArgument(command.name(), argument, typed)(), typed);
+  const argument = command.registeredArguments[positionals.length] ?? command.registeredArguments.at(-1);
+  if (argument === undefined || (positionals.length > 0 && !argument.variadic)) return [NO_FILES];
+  return matchingLines(await suggestionsForArgument(command.name(), argument, typed)(), typed);
 }
 
 /** Removes shell redirections such as `> notes.md`, which are not arguments. */
@@ -73,21 +73,25 @@ function withoutRedirections(words: readonly string[]): readonly string[] {
   return words.filter((word, i) => !/^\d*[<>]/.test(word) && !isOperator(words[i - 1]));
 }
 
-function matchingLines(all: readonly Suggestion[], typed: string): readonly CompletionLine[] {
-  const fitting = all.filter(({ value }) => value.startsWith(typed));
-  return [...fitting.map(({ value, about }) => [value, about.split('\n')[0]!]), NO_FILES];
+function matchingLines(suggestions: readonly Suggestion[], typed: string): readonly CompletionLine[] {
+  const fitting = suggestions.filter(({ value }) => value.startsWith(typed));
+  return [...fitting.map(({ value, description }) => [value, description.split('\n')[0]!]), NO_FILES];
 }
 
 function toSuggestion(command: Command): Suggestion {
-  return { value: command.name(), about: command.description() };
+  return { value: command.name(), description: command.description() };
 }
 
 const suggestWords =
   (values: readonly string[]): SuggestionSource =>
   () =>
-    values.map((value) => ({ value, about: '' }));
+    values.map((value) => ({ value, description: '' }));
 
-function forArgument(command: string, { argChoices, variadic }: Argument, typed: string): SuggestionSource {
+function suggestionsForArgument(
+  command: string,
+  { argChoices, variadic }: Argument,
+  typed: string,
+): SuggestionSource {
   if (argChoices) return suggestWords(argChoices);
   switch (command) {
     case 'complete':
@@ -112,7 +116,7 @@ function forArgument(command: string, { argChoices, variadic }: Argument, typed:
   }
 }
 
-function forOption({ long, argChoices = [] }: Option): SuggestionSource {
+function suggestionsForOption({ long, argChoices = [] }: Option): SuggestionSource {
   if (argChoices.length > 0) return suggestWords(argChoices);
   switch (long) {
     case '--model':
@@ -138,13 +142,13 @@ function forOption({ long, argChoices = [] }: Option): SuggestionSource {
 async function optionChoices(option: string): Promise<readonly Suggestion[]> {
   const { interpretationNames } = await import('../options/interpretation-names.ts');
   const { models, workloads, checkers, levels } = interpretationNames;
-  const known: { readonly [option: string]: readonly string[] } = {
+  const choicesByOption: { readonly [option: string]: readonly string[] } = {
     '--model': models,
     '--workload': workloads,
     '--checker': checkers,
     '--level': levels,
   };
-  return known[option]!.map((value) => ({ value, about: '' }));
+  return choicesByOption[option]!.map((value) => ({ value, description: '' }));
 }
 
 async function settingSuggestions(): Promise<readonly Suggestion[]> {
@@ -154,15 +158,18 @@ async function settingSuggestions(): Promise<readonly Suggestion[]> {
   ]);
   const { systems, workloads } = await loadCatalogue();
   return [
-    ...Object.keys(systems).map((name) => ({ value: `system.name=${name}`, about: 'the system' })),
+    ...Object.keys(systems).map((name) => ({ value: `system.name=${name}`, description: 'the system' })),
     ...Object.entries(systems).flatMap(([name, { bugs }]) =>
-      Object.entries(bugs).map(([bug, about]) => ({
+      Object.entries(bugs).map(([bug, description]) => ({
         value: `system.bugs=[${bug}]`,
-        about: `${name}: ${about}`,
+        description: `${name}: ${description}`,
       })),
     ),
-    ...Object.keys(workloads).map((name) => ({ value: `workload.name=${name}`, about: 'the workload' })),
-    ...faults.map(({ name, about }) => ({ value: `nemesis.0.fault=${name}`, about })),
+    ...Object.keys(workloads).map((name) => ({
+      value: `workload.name=${name}`,
+      description: 'the workload',
+    })),
+    ...faults.map(({ name, about }) => ({ value: `nemesis.0.fault=${name}`, description: about })),
     ...[
       'workload.rate=',
       'workload.clients=',
@@ -170,7 +177,7 @@ async function settingSuggestions(): Promise<readonly Suggestion[]> {
       'require.okOps=',
       'expect=invalid',
       'onViolation=continue',
-    ].map((value) => ({ value, about: '' })),
+    ].map((value) => ({ value, description: '' })),
   ];
 }
 
@@ -178,7 +185,7 @@ async function settingSuggestions(): Promise<readonly Suggestion[]> {
 function planFiles(typed: string): readonly Suggestion[] {
   const files = filesBelow(folderOf(typed), /\.ya?ml$/i);
   if (files.some(({ value }) => value.startsWith(typed))) return files;
-  return planNames().map(({ name, about }) => ({ value: name, about }));
+  return planNames().map(({ name, about }) => ({ value: name, description: about }));
 }
 
 function historyFiles(typed: string): readonly Suggestion[] {
@@ -194,15 +201,15 @@ function folderOf(typed: string): string {
  * ends with `/`.
  */
 function filesBelow(prefix: string, names: RegExp, depth = 0): readonly Suggestion[] {
-  const found: Suggestion[] = [];
+  const suggestions: Suggestion[] = [];
   for (const entry of entriesOf(prefix === '' ? '.' : prefix)) {
-    if (found.length >= MAX_FILES) break;
+    if (suggestions.length >= MAX_FILES) break;
     const path = `${prefix}${entry.name}`;
-    if (entry.isFile() && names.test(entry.name)) found.push({ value: path, about: '' });
+    if (entry.isFile() && names.test(entry.name)) suggestions.push({ value: path, description: '' });
     const isOurs = entry.isDirectory() && !/^(\.|node_modules$|results$)/.test(entry.name);
-    if (isOurs && depth < MAX_DEPTH) found.push(...filesBelow(`${path}/`, names, depth + 1));
+    if (isOurs && depth < MAX_DEPTH) suggestions.push(...filesBelow(`${path}/`, names, depth + 1));
   }
-  return found.slice(0, MAX_FILES);
+  return suggestions.slice(0, MAX_FILES);
 }
 
 /** Suggests the run folders in `results`, newest first. */
@@ -215,8 +222,8 @@ function runFolders(): readonly Suggestion[] {
     .slice(0, MAX_RUNS)
     .map(({ plan, run }) => `results/${plan}/${run}`)
     .filter(isRun);
-  const latest = isRun('results/latest') ? [{ value: 'results/latest', about: 'the newest run' }] : [];
-  return [...latest, ...runs.map((value) => ({ value, about: '' }))];
+  const latest = isRun('results/latest') ? [{ value: 'results/latest', description: 'the newest run' }] : [];
+  return [...latest, ...runs.map((value) => ({ value, description: '' }))];
 }
 
 function entriesOf(folder: string) {

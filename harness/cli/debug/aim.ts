@@ -27,7 +27,7 @@ export interface StopPoint {
   readonly target: Target;
   readonly moment: Moment;
   /** Such as `the start of op 12, get k1`. */
-  readonly about: string;
+  readonly description: string;
   /** Whether the run goes on from the moment to the signal of a crash. */
   readonly runsToCrashSignal?: boolean;
 }
@@ -46,20 +46,21 @@ export function resolveStopPoint(recording: Recording, options: StopPointOptions
         `a seed of exec has no ${options.op === undefined ? 'nodes; --program selects a program' : 'operations; use --at or --step'}`,
       );
     return {
-      ...(requestedLocation(recording, options) ?? { moment: START_MOMENT, about: 'the start' }),
+      ...(requestedLocation(recording, options) ?? { moment: START_MOMENT, description: 'the start' }),
       target: { program: options.program ?? dump?.executable },
     };
   }
-  const asked = requestedLocation(recording, options);
+  const location = requestedLocation(recording, options);
   const failure = (): StopLocation | undefined =>
     dump === undefined ? failingOperation(folder) : dumpLocation(dump);
-  const place = asked ??
-    failure() ?? { moment: { time: 0 }, about: 'the start, since no operation has failed' };
-  const known = (name: string | undefined): string | undefined => nodes.find((each) => each === name);
+  const place = location ??
+    failure() ?? { moment: { time: 0 }, description: 'the start, since no operation has failed' };
+  const knownNode = (name: string | undefined): string | undefined =>
+    nodes.find((candidate) => candidate === name);
   const node =
     options.node ??
-    known(place.node) ??
-    (nodes.length === 1 ? nodes[0] : known(options.op === undefined ? failure()?.node : undefined));
+    knownNode(place.node) ??
+    (nodes.length === 1 ? nodes[0] : knownNode(options.op === undefined ? failure()?.node : undefined));
   if (node === undefined) throw new SetupError(`choose a node with --node: ${nodes.join(', ')}`);
   if (!nodes.includes(node))
     throw new SetupError(`the run has no node ${node}; its nodes are ${nodes.join(', ')}`);
@@ -81,20 +82,20 @@ function requestedLocation(
   if (step !== undefined) {
     if (step > summary.steps + 1) throw new SetupError(`the run has only ${count(summary.steps)} steps`);
     const node = storedStep({ file: join(folder, STEPS_FILE), groups: summary.groups }, step)?.group;
-    return { moment: { step }, about: `step ${count(step)}`, node };
+    return { moment: { step }, description: `step ${count(step)}`, node };
   }
   if (typeof at !== 'number')
-    return at && { moment: at === 'start' ? START_MOMENT : END_MOMENT, about: `the ${at}` };
+    return at && { moment: at === 'start' ? START_MOMENT : END_MOMENT, description: `the ${at}` };
   if (at > summary.virtualMs)
     throw new SetupError(`the run ends at ${timeText(summary.virtualMs)}; --at end stops there`);
-  return { moment: { time: at }, about: timeText(at) };
+  return { moment: { time: at }, description: timeText(at) };
 }
 
 function dumpLocation({ cause, node, step, signal }: Dump): StopLocation {
   return {
     node,
     moment: cause === 'spin' ? END_MOMENT : { step },
-    about: `the ${cause}`,
+    description: `the ${cause}`,
     runsToCrashSignal: signal !== undefined,
   };
 }
@@ -124,6 +125,6 @@ function findOperationLocation(folder: string, isWanted: (op: Op) => boolean): S
 }
 
 function operationLocation({ index, time, f, key, node }: Op, completion: Op): StopLocation {
-  const about = `the start of op ${index} (${key === undefined ? f : `${f} ${key}`}) at ${timeText(time / 1e6)}`;
-  return { moment: { time: time / 1e6 }, about, node: completion.node ?? node };
+  const description = `the start of op ${index} (${key === undefined ? f : `${f} ${key}`}) at ${timeText(time / 1e6)}`;
+  return { moment: { time: time / 1e6 }, description, node: completion.node ?? node };
 }

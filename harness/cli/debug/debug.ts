@@ -39,10 +39,15 @@ export async function debug(
   try {
     recording = await openRecording(path, scratch.runs);
     if (recording === undefined) return EXIT.usage;
-    const aim = resolveStopPoint(recording, options);
+    const stopPoint = resolveStopPoint(recording, options);
     const socket = typeof options.listen === 'string' ? options.listen : join(scratch.sockets, 'gdb');
-    const session = new Session(recording, aim.target, scratch.sockets);
-    return await runSession(session, aim, socket, options.listen === undefined ? gdbArguments : undefined);
+    const session = new Session(recording, stopPoint.target, scratch.sockets);
+    return await runSession(
+      session,
+      stopPoint,
+      socket,
+      options.listen === undefined ? gdbArguments : undefined,
+    );
   } finally {
     await recording?.close();
     scratch.remove();
@@ -52,7 +57,7 @@ export async function debug(
 /** Without `gdbArguments`, waits for another debugger. */
 async function runSession(
   session: Session,
-  aim: StopPoint,
+  stopPoint: StopPoint,
   socket: string,
   gdbArguments: readonly string[] | undefined,
 ): Promise<ExitCode> {
@@ -69,7 +74,7 @@ async function runSession(
   };
   for (const name of SIGNALS) process.on(name, onSignal);
   try {
-    await runToStopPoint(session, aim);
+    await runToStopPoint(session, stopPoint);
     const commands = [`target remote ${resolve(socket)}`, ...(await symbolCommands(session))];
     if (gdbArguments === undefined)
       stderr.lines(['waiting for a debugger; in gdb:', ...commands.map((command) => `  ${command}`)]);
@@ -121,15 +126,15 @@ async function listen(path: string): Promise<Server> {
 
 async function runToStopPoint(
   session: Session,
-  { target, moment, about, runsToCrashSignal: seeksSignal }: StopPoint,
+  { target, moment, description, runsToCrashSignal: seeksSignal }: StopPoint,
 ): Promise<void> {
-  stderr.line(printableLine(`replaying to ${about}`));
-  const failure = await session.open(moment).then(
+  stderr.line(printableLine(`replaying to ${description}`));
+  const failure = await session.openAt(moment).then(
     () => undefined,
     (error: unknown) => ({ error }),
   );
   const isWrong = failure === undefined ? session.hasDiverged : failure.error instanceof SetupError;
-  if (isWrong && session.recording.useOwnVariables()) await session.open(moment);
+  if (isWrong && session.recording.useOwnVariables()) await session.openAt(moment);
   else if (failure !== undefined) throw failure.error;
   if (seeksSignal === true && !session.hasDiverged)
     await session.resume({ kind: 'resume', traps: { breakpoints: [], watches: [] }, passed: [] });

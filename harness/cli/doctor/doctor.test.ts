@@ -71,7 +71,7 @@ test('the text output of doctor ends with a summary line', { tags: ['deep'] }, a
 });
 
 test(
-  'an unwritable results folder is reported with advice and exit code 255',
+  'doctor reports an unwritable results folder with advice and exit code 255',
   { tags: ['deep'] },
   async () => {
     writeFileSync(join(folder, 'file'), '');
@@ -86,9 +86,11 @@ test(
 
 test('doctor reports a probe that fails as one of its results', async () => {
   const failing = () => Promise.reject(new Error('no such thing\n    at somewhere'));
-  const said = { name: 'disk', found: 'could not be checked: no such thing' };
+  const expectedDiagnostic = { name: 'disk', found: 'could not be checked: no such thing' };
   expect(await runDiagnostic('disk', failing, true)).toMatchObject([
-    { ...said, state: 'missing', needed: true },
+    { ...expectedDiagnostic, state: 'missing', needed: true },
   ]);
-  expect(await runDiagnostic('disk', failing, false)).toMatchObject([{ ...said, state: 'poor' }]);
+  expect(await runDiagnostic('disk', failing, false)).toMatchObject([
+    { ...expectedDiagnostic, state: 'poor' },
+  ]);
 });

@@ -35,8 +35,8 @@ export async function doctor({
   ] as const;
   const sections: Section[] = [];
   if (!json) stdout.line(`faultline ${packageVersion()} on ${process.platform} ${process.arch}`);
-  for (const [title, look, needed] of looks) {
-    const section = { title, findings: await runDiagnostic(title, look, needed) };
+  for (const [title, diagnose, needed] of looks) {
+    const section = { title, findings: await runDiagnostic(title, diagnose, needed) };
     sections.push(section);
     if (!json) stdout.lines(sectionLines(section));
   }
@@ -47,10 +47,10 @@ export async function doctor({
   else {
     const poor = findings.filter(({ state }) => state === 'poor').length;
     const better = poor === 0 ? '' : `, ${poor === 1 ? 'one thing' : `${poor} things`} could be better`;
-    const said = works
+    const headline = works
       ? chalk.green(`process and sim work here${better}`)
       : chalk.red('some features do not work on this machine');
-    stdout.lines(['', `${said}${works ? '' : `: ${broken.map(({ name }) => name).join(', ')}`}`]);
+    stdout.lines(['', `${headline}${works ? '' : `: ${broken.map(({ name }) => name).join(', ')}`}`]);
   }
   return works ? EXIT.met : EXIT.harness;
 }

@@ -32,8 +32,8 @@ describe.runIf(available)('faultline exec', () => {
         failures.length,
       );
 
-      const again = await exec('--seed', String(failures[0].seed), '--', 'sh', '-c', RACY_SCRIPT);
-      expect(again.stdout).toMatch(
+      const rerun = await exec('--seed', String(failures[0].seed), '--', 'sh', '-c', RACY_SCRIPT);
+      expect(rerun.stdout).toMatch(
         /^count 1\n\nFAILED seed \d+ · exit code 1 .*\nthe same \d+ steps and the same bytes/,
       );
     },

@@ -23,7 +23,7 @@ import { elideMiddle } from '../../words/text.ts';
 import { EXIT, type ExitCode } from '../exit-codes.ts';
 import { interruption } from '../interruption.ts';
 import { humanOutput, printError, stderr, stdout } from '../output.ts';
-import { SHRINK_BUDGET, shrunkLines } from '../shared/hold-shrinking.ts';
+import { SHRINK_BUDGET_MS, shrunkHoldLines } from '../shared/hold-shrinking.ts';
 import { runCampaign } from '../shared/seed-campaign.ts';
 import { repeatCommand, type SeedOptions } from '../shared/seed-options.ts';
 import { finishCampaign, listedFindings, prepareVerdict, type TestSubject } from '../shared/seed-verdict.ts';
@@ -56,10 +56,17 @@ export async function exec(argv: readonly string[], options: ExecOptions): Promi
   let engine: CommandEngine | undefined;
   try {
     if (needsBuildStep(argv)) output.line('building once, outside the seeds');
-    const traced = needsBuildStep(argv) ? await buildTests(argv, join(parent, 'build'), signal) : argv;
+    const tracedCommand = needsBuildStep(argv) ? await buildTests(argv, join(parent, 'build'), signal) : argv;
     const onOutput = options.seeds === undefined ? output.program : undefined;
-    engine = commandEngine(traced, options, { parent, onOutput, failOnCrash: options.failOnCrash === true });
-    return await runAndReport({ engine, argv, traced, known: prepared.known, signal }, options);
+    engine = commandEngine(tracedCommand, options, {
+      parent,
+      onOutput,
+      failOnCrash: options.failOnCrash === true,
+    });
+    return await runAndReport(
+      { engine, argv, tracedCommand, knownSignatures: prepared.knownSignatures, signal },
+      options,
+    );
   } catch (error) {
     if (signal.aborted) return EXIT.interrupted;
     if (!(error instanceof BuildError || error instanceof HoldSettingsError)) throw error;
@@ -76,19 +83,19 @@ interface Context {
   /** The command as the user gave it. */
   readonly argv: readonly string[];
   /** What each seed runs. */
-  readonly traced: readonly string[];
-  readonly known: KnownSignatures;
+  readonly tracedCommand: readonly string[];
+  readonly knownSignatures: KnownSignatures;
   readonly signal: AbortSignal;
 }
 
 async function runAndReport(context: Context, options: ExecOptions): Promise<ExitCode> {
-  const { engine, argv, known, signal } = context;
+  const { engine, argv, knownSignatures, signal } = context;
   const output = humanOutput(options.json);
   const isCampaign = options.seeds !== undefined;
   const results: SeedResult[] = [];
   const campaign = await runCampaign(engine, options, {
     unit: 'seed',
-    known,
+    knownSignatures,
     signal,
     onRun(run, { result, counts, print }) {
       results.push({ ...run, result });
@@ -117,7 +124,7 @@ async function runAndReport(context: Context, options: ExecOptions): Promise<Exi
   output.lines(notes);
   if (ineffectiveOptionError !== undefined) printError(ineffectiveOptionError);
   if (options.json === true) {
-    const { verdict, interrupted, elapsedMs } = campaign;
+    const { verdict, wasInterrupted, elapsedMs } = campaign;
     const failures = results
       .filter(({ status }) => status !== 'passed')
       .map((run) => ({ ...failureJson(run, subject), ...(run === first && { shrunk, stacks }) }));
@@ -127,7 +134,7 @@ async function runAndReport(context: Context, options: ExecOptions): Promise<Exi
       command: argv,
       verdict,
       runs: results.length,
-      interrupted,
+      interrupted: wasInterrupted,
       elapsedMs,
       findings,
       failures,
@@ -150,7 +157,7 @@ async function showStacks(folder: string, { json }: ExecOptions): Promise<readon
 async function explainSeedHolds(
   run: CommandRun,
   subject: TestSubject,
-  { engine, traced, signal }: Context,
+  { engine, tracedCommand, signal }: Context,
   options: ExecOptions,
 ): Promise<ShrunkSeed | undefined> {
   const isCampaign = options.seeds !== undefined;
@@ -158,13 +165,18 @@ async function explainSeedHolds(
   const hasHolds = run.status === 'failed' && run.holds > 0;
   const shrunk =
     hasHolds && isCampaign && options.shrink
-      ? await shrinkSeed(engine.runs, { argv: traced, seed: run.seed, folder }, SHRINK_BUDGET, signal)
+      ? await shrinkSeed(
+          engine.runs,
+          { argv: tracedCommand, seed: run.seed, folder },
+          SHRINK_BUDGET_MS,
+          signal,
+        )
       : undefined;
   // Only a single seed's holds have their functions and lines without shrinking.
   const unshrunk = isCampaign ? [] : holdLines(readHolds(folder)?.held ?? [], false);
   const canShrink = hasHolds && shrunk?.isMinimal !== true && options.holdsFrom === undefined;
   humanOutput(options.json).lines([
-    ...(shrunk === undefined ? unshrunk : shrunkLines(shrunk)),
+    ...(shrunk === undefined ? unshrunk : shrunkHoldLines(shrunk)),
     `output:        ${run.output}`,
     `to reproduce:  ${subject.repeatOf(run)}`,
     ...debugLines(folder),
@@ -174,7 +186,8 @@ async function explainSeedHolds(
 }
 
 function failureJson(run: CommandRun, subject: TestSubject): object {
-  const { seed, status, reason, virtualMs, steps, hash, output, earlier, holds, holdsDropped } = run;
+  const { seed, status, reason, virtualMs, steps, hash, output, comparisonWithEarlier, holds, holdsDropped } =
+    run;
   return {
     seed,
     status,
@@ -183,7 +196,7 @@ function failureJson(run: CommandRun, subject: TestSubject): object {
     steps,
     hash,
     output,
-    earlier,
+    earlier: comparisonWithEarlier,
     holds,
     holdsDropped,
     repeat: subject.repeatOf(run),

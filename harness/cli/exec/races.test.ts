@@ -10,7 +10,7 @@ const canRun = (await lockstepAvailability()).available && isInstalled('cc');
 const SEARCH_ARGS = ['--seeds', '300', '--fail-fast'];
 const BUILD_WORKERS = 'cc -O2 -pthread -o workers workers.c counter.c';
 
-describe.runIf(canRun)('faultline exec with holds', { tags: ['deep'] }, () => {
+describe.runIf(canRun)('faultline exec with injected thread delays', { tags: ['deep'] }, () => {
   test('exec names the source line of a lost update, and the thread delays left after shrinking reproduce it', async () => {
     const cwd = await buildFixtures(`${BUILD_WORKERS} -g`);
     const found = await faultlineIn(cwd, 'exec', ...SEARCH_ARGS, '--json', '--', './workers', 'threads');
@@ -19,10 +19,21 @@ describe.runIf(canRun)('faultline exec with holds', { tags: ['deep'] }, () => {
     );
     const [{ seed, output, shrunk }] = JSON.parse(found.stdout).failures;
 
-    const again = ['exec', '--seed', String(seed), '--holds-from', shrunk.file, '--', './workers', 'threads'];
-    expect((await faultlineIn(cwd, ...again)).stdout).toMatch(/FAILED[^]*The run has 1 hold[^]*counter\.c:7/);
+    const replayArgs = [
+      'exec',
+      '--seed',
+      String(seed),
+      '--holds-from',
+      shrunk.file,
+      '--',
+      './workers',
+      'threads',
+    ];
+    expect((await faultlineIn(cwd, ...replayArgs)).stdout).toMatch(
+      /FAILED[^]*The run has 1 hold[^]*counter\.c:7/,
+    );
     const rebuilt = await buildFixtures(`${BUILD_WORKERS} -DFIXED`);
-    const stale = await faultlineIn(rebuilt, ...again.with(4, join(cwd, shrunk.file)));
+    const stale = await faultlineIn(rebuilt, ...replayArgs.with(4, join(cwd, shrunk.file)));
     expect([stale.exitCode, stale.stderr]).toEqual([
       254,
       expect.stringContaining('none of the holds took place'),
@@ -35,8 +46,17 @@ describe.runIf(canRun)('faultline exec with holds', { tags: ['deep'] }, () => {
     const cwd = await buildFixtures(`${BUILD_WORKERS} -s`);
     const found = await faultlineIn(cwd, 'exec', ...SEARCH_ARGS, '--', './workers', 'forks');
     expect(found.stdout).toMatch(/ms at workers\+0x[\da-f]+, while (another process|other processes) ran/);
-    const plain = await faultlineIn(cwd, 'exec', '--seeds', '30', '--no-holds', '--', './workers', 'forks');
-    expect([found.exitCode, plain.exitCode]).toEqual([1, 0]);
+    const runWithoutHolds = await faultlineIn(
+      cwd,
+      'exec',
+      '--seeds',
+      '30',
+      '--no-holds',
+      '--',
+      './workers',
+      'forks',
+    );
+    expect([found.exitCode, runWithoutHolds.exitCode]).toEqual([1, 0]);
   });
 
   test('exec passes the program once its race is fixed', async () => {
@@ -158,7 +178,7 @@ describe.runIf(canRun)('faultline exec with holds', { tags: ['deep'] }, () => {
   );
 });
 
-describe.runIf(canRun)('plans with holds and failpoints', { tags: ['deep'] }, () => {
+describe.runIf(canRun)('plans with injected thread delays and failpoints', { tags: ['deep'] }, () => {
   async function planned(
     flags: string,
     plan: object,

@@ -11,7 +11,7 @@ import { plural } from '../../words/text.ts';
 import { EXIT, type ExitCode } from '../exit-codes.ts';
 import { interruption } from '../interruption.ts';
 import { humanOutput, printError, stderr, stdout } from '../output.ts';
-import { shrunkLines, withShrinkStatus } from '../shared/hold-shrinking.ts';
+import { shrunkHoldLines, withShrinkStatus } from '../shared/hold-shrinking.ts';
 import { repeatCommand } from '../shared/seed-options.ts';
 import { EXEC_DEFAULTS } from './defaults.ts';
 
@@ -74,7 +74,7 @@ export async function shrinkCommandSeed(
   const repeat = repeatCommand(['exec'], seed, options, EXEC_DEFAULTS, ['--', ...argv]);
   humanOutput(json).lines([
     `SHRUNK from ${plural(shrunk.before, 'hold')} in ${plural(shrunk.runs, 'run')}`,
-    ...shrunkLines(shrunk),
+    ...shrunkHoldLines(shrunk),
     `to reproduce:  ${repeat}`,
   ]);
   if (json === true) stdout.json({ command: argv, seed, ...shrunk, repeat });

@@ -35,12 +35,14 @@ export function perSeedLines(
   subject: TestSubject,
 ): readonly string[] {
   return results.flatMap((run) => {
-    const { seed, reason, virtualMs, steps, earlier } = run;
+    const { seed, reason, virtualMs, steps, comparisonWithEarlier } = run;
     const facts = `${milliseconds(virtualMs)} of virtual time, ${plural(steps, 'step')}`;
     return [
       '',
       `${verdictHeading(campaign)} seed ${seed} · ${reason} · ${facts}`,
-      ...(earlier === undefined ? [] : comparisonLines(earlier, "this seed's last failure")),
+      ...(comparisonWithEarlier === undefined
+        ? []
+        : comparisonLines(comparisonWithEarlier, "this seed's last failure")),
       ...findingLines(campaign),
       ...caveatLines(campaign, subject),
     ];
@@ -55,20 +57,20 @@ export function campaignLines(
   const { runs, virtualMs, elapsedMs } = campaign;
   const untested = campaign.unknown + campaign.skipped;
   const times = `${milliseconds(virtualMs)} of virtual time in ${milliseconds(elapsedMs)}`;
-  const shown = decisiveSeeds(results, campaign);
-  const [first] = shown;
+  const shownResults = decisiveSeeds(results, campaign);
+  const [first] = shownResults;
   if (first === undefined) {
     const seeds =
       untested === 0 ? plural(runs, 'seed') : `${count(runs - untested)} of ${plural(runs, 'seed')}`;
     return [...caveatLines(campaign, subject), `${verdictHeading(campaign)} ${seeds} · ${times}`];
   }
   const seeds = seedList(
-    shown.map(({ seed }) => seed),
+    shownResults.map(({ seed }) => seed),
     MAX_LISTED_SEEDS,
   );
   return [
     '',
-    `${verdictHeading(campaign)} ${count(shown.length)} of ${plural(runs, 'seed')}: ${seeds} · ${times}`,
+    `${verdictHeading(campaign)} ${count(shownResults.length)} of ${plural(runs, 'seed')}: ${seeds} · ${times}`,
     ...findingLines(campaign),
     ...caveatLines(campaign, subject),
     `seed ${first.seed}: ${first.reason}`,
@@ -91,14 +93,14 @@ export function crashNotes(results: readonly SeedResult[]): readonly string[] {
 export function skipNotes(results: readonly SeedResult[]): readonly string[] {
   const counts = results.map(({ skippedTests = 0 }) => skippedTests).filter((number) => number > 0);
   if (counts.length === 0) return [];
-  const most = counts.reduce((one, other) => Math.max(one, other));
-  const tests = `${counts.every((number) => number === most) ? '' : 'up to '}${plural(most, 'test')}`;
+  const maxCount = counts.reduce((one, other) => Math.max(one, other));
+  const tests = `${counts.every((number) => number === maxCount) ? '' : 'up to '}${plural(maxCount, 'test')}`;
   return [`The runner skipped ${tests} in ${plural(counts.length, 'seed')}.`];
 }
 
-function verdictHeading({ verdict, interrupted }: Campaign<CommandRun>): string {
+function verdictHeading({ verdict, wasInterrupted }: Campaign<CommandRun>): string {
   if (verdict === 'invalid') return chalk.red('FAILED');
-  return interrupted
+  return wasInterrupted
     ? chalk.yellow('INTERRUPTED')
     : verdict === 'valid'
       ? chalk.green('PASSED')
@@ -107,7 +109,7 @@ function verdictHeading({ verdict, interrupted }: Campaign<CommandRun>): string 
 
 function findingLines({ groups, total }: Campaign<CommandRun>): readonly string[] {
   const found = groups.filter(({ isKnown }) => !isKnown);
-  const more = found.length - MAX_LISTED_FINDINGS;
+  const omittedCount = found.length - MAX_LISTED_FINDINGS;
   return [
     ...found
       .slice(0, MAX_LISTED_FINDINGS)
@@ -116,6 +118,6 @@ function findingLines({ groups, total }: Campaign<CommandRun>): readonly string[
         ...(total === 1 ? [] : [`    ${plural(seeds.length, 'seed')}: ${seedList(seeds, 8)}`]),
         `    signature: ${quotedSignature(finding)}`,
       ]),
-    ...(more > 0 ? [`and ${plural(more, 'more finding')}; --json lists all`] : []),
+    ...(omittedCount > 0 ? [`and ${plural(omittedCount, 'more finding')}; --json lists all`] : []),
   ];
 }

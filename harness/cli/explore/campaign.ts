@@ -2,7 +2,7 @@
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { Journal } from '../../explore/journal.ts';
-import { readKnown, type KnownSignatures } from '../../findings/known.ts';
+import { readKnownSignatures, type KnownSignatures } from '../../findings/known.ts';
 import type { Space } from '../../explore/space.ts';
 import { swarmOfFile } from '../../explore/swarm-file.ts';
 import { swarmPlanNamed } from '../../plan/find-plans.ts';
@@ -25,27 +25,29 @@ export interface Campaign extends HostedPlan {
   readonly seeds: number;
   /** Timeout per seed, in ms of wall time. */
   readonly limit: number;
-  readonly known: KnownSignatures;
+  readonly knownSignatures: KnownSignatures;
   /** The journal of the campaign being resumed, if any. */
   readonly journal: Journal | undefined;
 }
 
 /** Returns undefined after printing an error. */
 export async function loadCampaign(
-  asked: string | undefined,
+  planArgument: string | undefined,
   options: ExploreCliOptions,
 ): Promise<Campaign | undefined> {
-  const wrong = whyOptionsConflict(options);
-  if (wrong !== undefined) return void printError(wrong);
-  const known = knownFindings(options);
-  if ('problem' in known) return void printError(`--known: ${known.problem}`);
-  const file = (asked && swarmPlanNamed(asked)) || fileOfPlan(asked, ['explore', 'faultline', 'plan']);
+  const problem = whyOptionsConflict(options);
+  if (problem !== undefined) return void printError(problem);
+  const knownSignatures = knownFindings(options);
+  if ('problem' in knownSignatures) return void printError(`--known: ${knownSignatures.problem}`);
+  const file =
+    (planArgument && swarmPlanNamed(planArgument)) ||
+    fileOfPlan(planArgument, ['explore', 'faultline', 'plan']);
   if (file === undefined) return undefined;
   const set = [...(options.set ?? []), ...(options.coverage === false ? ['explore.coverage=false'] : [])];
-  const given = overridesOf({ ...options, set });
+  const planOverrides = overridesOf({ ...options, set });
   const overrides = await withLockstepPreferred(
     file,
-    options.known === undefined ? given : withContinueOnViolation(given),
+    options.known === undefined ? planOverrides : withContinueOnViolation(planOverrides),
   );
   const hosted = await loadOnBestHost(file, overrides, (plan, catalogue) => {
     const space = swarmOfFile(file, plan, catalogue, overrides, options.variant);
@@ -64,7 +66,7 @@ export async function loadCampaign(
   return {
     ...hosted,
     ...resumed,
-    ...known,
+    ...knownSignatures,
     space,
     trial,
     seeds: options.seeds ?? (options.for === undefined && !options.moments ? defaults.seeds : Infinity),
@@ -88,8 +90,10 @@ function whyOptionsConflict({
   return whyUnwritable(reporter) ?? whyNoTrend(trend);
 }
 
-function knownFindings({ known, updateKnown }: ExploreCliOptions): ReturnType<typeof readKnown> {
-  return known === undefined || (updateKnown && !existsSync(known)) ? { known: new Set() } : readKnown(known);
+function knownFindings({ known, updateKnown }: ExploreCliOptions): ReturnType<typeof readKnownSignatures> {
+  return known === undefined || (updateKnown && !existsSync(known))
+    ? { knownSignatures: new Set() }
+    : readKnownSignatures(known);
 }
 
 function maxRunTime({ time }: Space): number {
@@ -99,12 +103,15 @@ function maxRunTime({ time }: Space): number {
 type ResumeResult = { readonly plan: Plan; readonly journal: Journal } | { readonly problem: string };
 
 /** Finds this plan's unfinished campaign for `--resume`. */
-async function findUnfinishedCampaign(hosted: HostedPlan, options: ExploreCliOptions): Promise<ResumeResult> {
-  const parent = join(options.out, hosted.plan.name);
+async function findUnfinishedCampaign(
+  hostedPlan: HostedPlan,
+  options: ExploreCliOptions,
+): Promise<ResumeResult> {
+  const parent = join(options.out, hostedPlan.plan.name);
   const journal = Journal.openUnfinished(parent);
   if (journal === undefined) return { problem: `${parent} has no unfinished campaign` };
   // If no seed was given, reuse the random one that the campaign started with.
-  const plan = hosted.isSeedDrawn ? { ...hosted.plan, seed: journal.head.seed } : hosted.plan;
+  const plan = hostedPlan.isSeedDrawn ? { ...hostedPlan.plan, seed: journal.head.seed } : hostedPlan.plan;
   const { campaignMismatch } = await import('./journal-head.ts');
   const other = campaignMismatch(journal, plan, options);
   if (other === undefined) return { plan, journal };

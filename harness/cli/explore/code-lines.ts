@@ -12,15 +12,19 @@ const MAX_NAME_LENGTH = 60;
 
 export function codeLines(code: CodeReport, isVerbose: boolean): readonly string[] {
   const { enteredFunctions, functions, reachedBlocks, blocks, binaries, packages, folder } = code;
-  const most = MAX_PACKAGES[isVerbose ? 'verbose' : 'brief'];
-  const partial = packages.filter((each) => each.enteredFunctions > 0 && each.neverEntered.length > 0);
-  const rows = partial.slice(0, most).map((each) => {
-    const named = each.neverEntered.slice(0, MAX_FUNCTIONS).map((name) => elideMiddle(name, MAX_NAME_LENGTH));
-    const more = each.functions - each.enteredFunctions - named.length;
-    return `${shortPackage(each.name)}: no seed entered ${listNames(named, more)}`;
+  const maxPackages = MAX_PACKAGES[isVerbose ? 'verbose' : 'brief'];
+  const partial = packages.filter(
+    (codePackage) => codePackage.enteredFunctions > 0 && codePackage.neverEntered.length > 0,
+  );
+  const rows = partial.slice(0, maxPackages).map((codePackage) => {
+    const listedNames = codePackage.neverEntered
+      .slice(0, MAX_FUNCTIONS)
+      .map((name) => elideMiddle(name, MAX_NAME_LENGTH));
+    const omittedCount = codePackage.functions - codePackage.enteredFunctions - listedNames.length;
+    return `${shortPackage(codePackage.name)}: no seed entered ${listNames(listedNames, omittedCount)}`;
   });
-  const untouched = packages.filter((each) => each.isOwn && each.enteredFunctions === 0);
-  const names = untouched.slice(0, most).map(({ name }) => shortPackage(name));
+  const untouched = packages.filter((codePackage) => codePackage.isOwn && codePackage.enteredFunctions === 0);
+  const names = untouched.slice(0, maxPackages).map(({ name }) => shortPackage(name));
   const programs = binaries.slice(0, 2).map(({ path }) => basename(path));
   return [
     `code: ${count(enteredFunctions)} of ${plural(functions, 'function')} and ${Math.floor((100 * reachedBlocks) / blocks)}% of the blocks ran in ${listNames(programs, binaries.length - programs.length)}`,
@@ -38,5 +42,5 @@ export function codeLines(code: CodeReport, isVerbose: boolean): readonly string
 const shortPackage = (name: string): string =>
   elideMiddle(name.split('/').slice(-2).join('/'), MAX_NAME_LENGTH);
 
-const listNames = (names: readonly string[], more: number): string =>
-  `${names.join(', ')}${more > 0 ? ` and ${count(more)} more` : ''}`;
+const listNames = (names: readonly string[], omittedCount: number): string =>
+  `${names.join(', ')}${omittedCount > 0 ? ` and ${count(omittedCount)} more` : ''}`;

@@ -25,7 +25,7 @@ async function createProject(): Promise<string> {
 describe.runIf(canRun)('the code coverage of a campaign', { tags: ['deep'] }, () => {
   test('the coverage report names the functions that no seed entered, also after a merge of shards', async () => {
     const cwd = await createProject();
-    const never = /server\.c: no seed entered persist, put$/m;
+    const neverEnteredPattern = /server\.c: no seed entered persist, put$/m;
     for (const shard of ['1', '2']) {
       const { stdout, stderr } = await faultlineIn(
         cwd,
@@ -37,10 +37,10 @@ describe.runIf(canRun)('the code coverage of a campaign', { tags: ['deep'] }, ()
         '--out',
         shard,
       );
-      expect(stdout, stderr).toMatch(never);
+      expect(stdout, stderr).toMatch(neverEnteredPattern);
     }
     const { stdout } = await faultlineIn(cwd, 'merge', '1', '2', '--out', 'merged');
-    expect(stdout).toMatch(never);
+    expect(stdout).toMatch(neverEnteredPattern);
     const lcov = /merged\/\S+lcov\.info/.exec(stdout)![0];
     expect(readFileSync(join(cwd, lcov), 'utf8')).toMatch(/^FNDA:1,get\n[^]*^FNDA:0,persist$/m);
     if (isInstalled('genhtml'))

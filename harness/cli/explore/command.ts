@@ -130,12 +130,12 @@ Exit codes:
   254  invalid arguments or plan
   255  internal error`,
     )
-    .action(async (asked: string | undefined, options: ExploreCliOptions & { shrink: boolean }) => {
+    .action(async (planArgument: string | undefined, options: ExploreCliOptions & { shrink: boolean }) => {
       const [{ exploreFile }, { shrinkRecordedFailure: shrinkFound }] = await Promise.all([
         import('./explore.ts'),
         import('../shrink/shrink.ts'),
       ]);
-      process.exitCode = await exploreFile(asked, options, options.shrink ? shrinkFound : undefined);
+      process.exitCode = await exploreFile(planArgument, options, options.shrink ? shrinkFound : undefined);
     });
 }
 

@@ -25,7 +25,7 @@ const argsWithFailures = (failures: string, host = 'lockstep'): string[] => [
   `system.args=[${failures}]`,
 ];
 
-describe.skipIf(!available)('a program', { tags: ['deep'] }, () => {
+describe.skipIf(!available)('exploring a program that crashes', { tags: ['deep'] }, () => {
   test.each([
     ['thread', 'lockstep', 1, ["nodes: crash: uncaught KeyError: 'peer' in replicate (failing.py:#)"]],
     ['abort', 'netns', 1, ['nodes: crash: killed by SIGABRT']],

@@ -18,7 +18,7 @@ export type ShrinkRun = (
   options: VerboseOptions & {
     /** The finding to preserve. */
     readonly signature: string | undefined;
-    readonly out: string;
+    readonly resultsFolder: string;
     readonly signal: AbortSignal;
     readonly write: (line: string) => void;
   },
@@ -46,7 +46,7 @@ export interface Executor {
   /** Aborts the seeds that are still waiting for a worker. Called when the time limit is reached. */
   readonly abortQueuedSeeds?: () => void;
   /** Aborted, with the error as its reason, if the executor fails. */
-  readonly broken: AbortSignal;
+  readonly failureSignal: AbortSignal;
   /** `isOver` is true if the campaign finished and will not be resumed. */
   close(isOver: boolean): Promise<void>;
 }
@@ -62,7 +62,7 @@ export function localExecutor(
     limit,
     fallback,
     interruption,
-    out,
+    resultsFolder: out,
     reproduce: (folder) => [replayCommandFor(folder)],
   });
   return {
@@ -76,7 +76,7 @@ export function localExecutor(
     shrink,
     threads: () => jobs,
     workerStatus: () => undefined,
-    broken: new AbortController().signal,
+    failureSignal: new AbortController().signal,
     close: () => threads.close(),
   };
 }

@@ -10,6 +10,6 @@ const EXIT_BY_STATUS: { readonly [status in CampaignResult['status']]: ExitCode 
   'failed in user code': EXIT.usage,
 };
 
-export function exploreExit(report: VerdictFields & { readonly interrupted: boolean }): ExitCode {
+export function exploreExitCode(report: VerdictFields & { readonly interrupted: boolean }): ExitCode {
   return report.interrupted ? EXIT.interrupted : EXIT_BY_STATUS[campaignResult(report).status];
 }

@@ -6,7 +6,7 @@ import { campaignResult, coverageWarnings } from '../../explore/campaign-result.
 import { quotedSignature, signatureOf } from '../../findings/finding.ts';
 import { findHost, isSimulator } from '../../hosts/registry.ts';
 import { codeLines } from './code-lines.ts';
-import { unreachedLines, reachLines } from './unreached.ts';
+import { unreachedCoverageLines, markSearchLines } from './unreached.ts';
 import { printableLine } from '../../words/printable.ts';
 import { shellWord } from '../../words/shell-words.ts';
 import { count, elideMiddle, elidedSummary, milliseconds, plural } from '../../words/text.ts';
@@ -33,13 +33,13 @@ export function explorationLines(
     resultHeadline(report),
     ...(verbose ? [speedText(report), ...mutatorLines(report)] : []),
     ...resultLines(report),
-    ...unknownLines(report),
-    ...knownLines(report),
+    ...unknownVerdictLines(report),
+    ...knownFindingLines(report),
     ...(verbose && hasMarks ? ['', ...markLines(report)] : []),
-    ...(verbose ? unreachedLines(report) : []),
+    ...(verbose ? unreachedCoverageLines(report) : []),
     ...(!verbose && hasMarks && failures.length === 0 ? [coverageLine(report)] : []),
     ...(report.code && (verbose || failures.length === 0) ? codeLines(report.code, verbose) : []),
-    ...(report.reach === undefined ? [] : ['', ...reachLines(report.reach)]),
+    ...(report.reach === undefined ? [] : ['', ...markSearchLines(report.reach)]),
     ...groups.flatMap((group) => (verbose ? ['', ...groupLines(group, MAX_SEEDS)] : groupLines(group, 1))),
     ...(failures.length > MAX_GROUPS
       ? [
@@ -107,11 +107,11 @@ function speedText({
   );
 }
 
-function unknownLines({ unknowns }: ExplorationReport): readonly string[] {
-  const shown = unknowns.slice(0, MAX_REASONS);
+function unknownVerdictLines({ unknowns }: ExplorationReport): readonly string[] {
+  const shownReasons = unknowns.slice(0, MAX_REASONS);
   const rest = unknowns.slice(MAX_REASONS).reduce((sum, group) => sum + group.count, 0);
   return [
-    ...shown.map(({ count: seeds, summary, failures }) =>
+    ...shownReasons.map(({ count: seeds, summary, failures }) =>
       chalk.yellow(
         `? ${plural(seeds, 'seed')} unknown: ${printableLine(elideMiddle(summary, REASON_LENGTH))} (e.g. ${printableLine(failures[0]?.folder ?? `seed ${failures[0]?.seed}`)})`,
       ),
@@ -122,7 +122,7 @@ function unknownLines({ unknowns }: ExplorationReport): readonly string[] {
   ];
 }
 
-function knownLines({ known = [] }: ExplorationReport): readonly string[] {
+function knownFindingLines({ known = [] }: ExplorationReport): readonly string[] {
   return known
     .slice(0, MAX_GROUPS)
     .map((group) =>
@@ -133,7 +133,7 @@ function knownLines({ known = [] }: ExplorationReport): readonly string[] {
 }
 
 function markLines({ marks, tally }: ExplorationReport): readonly string[] {
-  const never = marks.filter(({ seeds }) => seeds === 0);
+  const unreachedMarks = marks.filter(({ seeds }) => seeds === 0);
   const reached = marks.filter(({ seeds }) => seeds > 0);
   const width = Math.max(...marks.map(({ mark }) => printableLine(mark).length), 5);
   const rows = reached.map(({ mark, seeds, hits, about }) =>
@@ -144,7 +144,7 @@ function markLines({ marks, tally }: ExplorationReport): readonly string[] {
       `  ${'mark'.padEnd(width)}  ${'seeds'.padStart(9)}  ${'times'.padStart(12)}  of ${plural(tally.seeds, 'seed')}`,
     ),
     ...rows,
-    ...never.map(
+    ...unreachedMarks.map(
       ({ mark, about }) =>
         `  ${chalk.yellow(printableLine(mark).padEnd(width))}  ${chalk.yellow('never'.padStart(9))}  ${' '.repeat(12)}  ${chalk.dim(printableLine(about ?? ''))}`,
     ),
@@ -153,25 +153,27 @@ function markLines({ marks, tally }: ExplorationReport): readonly string[] {
 
 function groupLines(group: FailureGroup, maxSeeds: number): readonly string[] {
   const { checker, summary, count: seeds, failures } = group;
-  const shown = failures.slice(0, maxSeeds);
+  const shownFailures = failures.slice(0, maxSeeds);
   const milder = failures.find(({ withoutRestart }) => withoutRestart !== undefined);
-  if (milder !== undefined && !shown.includes(milder)) shown.push(milder);
-  const more = seeds - shown.length;
+  if (milder !== undefined && !shownFailures.includes(milder)) shownFailures.push(milder);
+  const omittedCount = seeds - shownFailures.length;
   return [
     `${chalk.red('✗')} ${chalk.bold(printableLine(checker))}  ${printableLine(elidedSummary(summary))}  ${chalk.dim(`(${plural(seeds, 'seed')})`)}`,
     ...(hasVerdict(checker) ? [chalk.dim(`    signature: ${printableLine(quotedSignature(group))}`)] : []),
-    ...shown.map(
+    ...shownFailures.map(
       ({ seed, plan, variants, withoutRestart }) =>
         `    seed ${seed}${variants === undefined ? '' : ` (${variants.join(' ')})`}${withoutRestart === undefined ? '' : ', without a restart'}${plan === undefined ? '' : `:  faultline run ${printableLine(shellWord(plan))}`}`,
     ),
-    ...(more > 0 ? [chalk.dim(`    … and ${plural(more, 'more seed')}, in report.json`)] : []),
+    ...(omittedCount > 0
+      ? [chalk.dim(`    … and ${plural(omittedCount, 'more seed')}, in report.json`)]
+      : []),
   ];
 }
 
 function repeatHintLines({ file, host, steered }: ExplorationReport): readonly string[] {
   if (findHost(host)?.isDeterministic !== true)
     return [chalk.dim('a saved plan repeats operations and faults, not the timing of real processes')];
-  const alone = `faultline explore ${printableLine(shellWord(file))} --no-steer --seeds 1 --seed SEED`;
+  const singleSeedCommand = `faultline explore ${printableLine(shellWord(file))} --no-steer --seeds 1 --seed SEED`;
   return steered
     ? [
         chalk.dim(
@@ -179,5 +181,5 @@ function repeatHintLines({ file, host, steered }: ExplorationReport): readonly s
         ),
         chalk.dim('because steering derives many seeds from earlier ones.'),
       ]
-    : [chalk.dim(`each saved plan reproduces its seed exactly, and so does ${alone}`)];
+    : [chalk.dim(`each saved plan reproduces its seed exactly, and so does ${singleSeedCommand}`)];
 }

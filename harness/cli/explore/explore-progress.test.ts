@@ -3,7 +3,7 @@ import { ReachedCode } from '../../coverage/reached-code.ts';
 import { Coverage } from '../../explore/coverage.ts';
 import type { ExplorationResult } from '../../explore/explore.ts';
 import { Failures } from '../../explore/failures.ts';
-import { catalogue, planFrom, SMALL } from '../../explore/fixtures/plans.ts';
+import { catalogue, planFrom, SMALL_PLAN } from '../../explore/fixtures/plans.ts';
 import { VariationCoverage } from '../../explore/variation-coverage.ts';
 import { buildSpace } from '../../explore/space.ts';
 import { EMPTY_TALLY } from '../../explore/tally.ts';
@@ -18,22 +18,26 @@ const explorationResult: ExplorationResult = {
   coverage,
   code: new ReachedCode(),
   mutators: [],
-  variationCoverage: new VariationCoverage(buildSpace(planFrom(SMALL), catalogue)),
+  variationCoverage: new VariationCoverage(buildSpace(planFrom(SMALL_PLAN), catalogue)),
   failures: new Failures(),
-  unknowns: new Failures(),
-  known: new Failures(),
+  unknownSeeds: new Failures(),
+  knownFailures: new Failures(),
   traits: new TraitCounts(() => [], 1, 1),
 };
 
 function createProgressView(
-  live: boolean,
+  overwritesLine: boolean,
   columns: number,
-  earlier = 0,
+  earlierElapsedMs = 0,
 ): { at(ms: number): string; clear(): string } {
   let now = 0;
   let text = '';
-  const stream = { isTTY: live, columns, write: (more: string) => ((text += more), true) };
-  const progress = exploreProgress(outputTo(stream), { live, earlier, now: () => now });
+  const stream = {
+    isTTY: overwritesLine,
+    columns,
+    write: (extraText: string) => ((text += extraText), true),
+  };
+  const progress = exploreProgress(outputTo(stream), { overwritesLine, earlierElapsedMs, now: () => now });
   return {
     at(ms) {
       now = ms;

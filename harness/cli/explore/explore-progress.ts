@@ -6,33 +6,33 @@ import { count, plural } from '../../words/text.ts';
 
 export interface ExploreProgress {
   /**
-   * Updates the progress line. `explored` is undefined until the first seed finishes; `more` is appended to the line.
+   * Updates the progress line. `explorationResult` is undefined until the first seed finishes; `extraText` is appended to the line.
    */
-  update(explored: ExplorationResult | undefined, more?: string): void;
+  update(explorationResult: ExplorationResult | undefined, extraText?: string): void;
   /** Erases the progress line. Call this before printing anything else. */
   clear(): void;
 }
 
 const LOG_EVERY_MS = 5000;
 
-export interface ProgressOptions extends Pick<StatusOptions, 'live' | 'now'> {
+export interface ProgressOptions extends Pick<StatusOptions, 'overwritesLine' | 'now'> {
   /** Wall-clock ms that the campaign ran before it was resumed. */
-  readonly earlier?: number;
+  readonly earlierElapsedMs?: number;
 }
 
 export function exploreProgress(
   terminal: StatusOutput,
-  { earlier = 0, ...options }: ProgressOptions = {},
+  { earlierElapsedMs = 0, ...options }: ProgressOptions = {},
 ): ExploreProgress {
   const status = statusLine(terminal, { ...options, logEveryMs: LOG_EVERY_MS });
   return {
-    update: (explored, more) =>
+    update: (explored, extraText) =>
       status.show((elapsed) => {
-        const known =
+        const progressSummary =
           explored === undefined
             ? `0 seeds · waiting for the first result (${Math.round(elapsed / 1000)} s)`
-            : progressText(explored, earlier + elapsed);
-        return more === undefined ? known : `${known} · ${more}`;
+            : progressText(explored, earlierElapsedMs + elapsed);
+        return extraText === undefined ? progressSummary : `${progressSummary} · ${extraText}`;
       }),
     clear: status.clear,
   };
@@ -54,7 +54,7 @@ function progressText({ tally, coverage }: ExplorationResult, elapsed: number): 
     ...(crashed > 0 ? [`${count(crashed)} crashed`] : []),
     ...(hung > 0 ? [`${count(hung)} hung`] : []),
     // Omit the count if no mark was reached, as on real processes, whose nodes do not report marks.
-    ...(coverage.reached > 0 ? [`marks ${coverage.reached}/${coverage.size}`] : []),
+    ...(coverage.reachedCount > 0 ? [`marks ${coverage.reachedCount}/${coverage.size}`] : []),
   ];
   return parts.join(' · ');
 }

@@ -99,8 +99,8 @@ describe('a seeded bug', () => {
       expect(report.recorded).toMatchObject([{ verdict: 'invalid', confirmed: true }]);
       expect(run.stderr).toContain('INVALID, as expected');
       const saved = report.failures[0]!.failures[0]!.plan!;
-      const again = await faultline('run', saved, '--out', 'again');
-      expect(again.exitCode, again.stdout).toBe(0);
+      const rerun = await faultline('run', saved, '--out', 'again');
+      expect(rerun.exitCode, rerun.stdout).toBe(0);
       const history = (path: string): string => readFileSync(join(folder, path, 'history.jsonl'), 'utf8');
       expect(history('again/latest')).toBe(history(report.recorded[0]!.folder));
     },
@@ -129,7 +129,7 @@ describe('a seeded bug', () => {
       for (const { plan } of failures) expect(existsSync(join(folder, plan!))).toBe(true);
       // With `--no-steer`, the seed number alone reproduces the failure.
       const { seed } = failures.at(-1)!;
-      const alone = await faultline(
+      const standaloneRun = await faultline(
         'explore',
         'small.yaml',
         '--no-steer',
@@ -140,7 +140,7 @@ describe('a seeded bug', () => {
         '--no-shrink',
         '--json',
       );
-      expect(reportOf(alone).failures[0]!.failures).toMatchObject([{ seed }]);
+      expect(reportOf(standaloneRun).failures[0]!.failures).toMatchObject([{ seed }]);
     },
   );
 });
@@ -207,11 +207,11 @@ describe('invalid arguments', () => {
       ],
       /explore.faults/,
     ],
-  ])('explore starts nothing if given %s', async (_, args, said) => {
+  ])('explore starts nothing if given %s', async (_, args, expectedMessage) => {
     plan();
     const run = await faultline('explore', ...args);
     expect(run.exitCode, run.stderr).toBe(254);
-    expect(run.stderr).toMatch(said);
+    expect(run.stderr).toMatch(expectedMessage);
     expect(existsSync(join(folder, 'results'))).toBe(false);
   });
 });

@@ -7,7 +7,7 @@ import { shardName } from '../../explore/shard.ts';
 import { ExplorationFolder } from '../../explore/exploration-folder.ts';
 import { explore, type ExplorationResult, type ExploreOptions } from '../../explore/explore.ts';
 import { hasVerdict } from '../../explore/failures.ts';
-import { addKnown } from '../../findings/known.ts';
+import { addKnownFindings } from '../../findings/known.ts';
 import { campaignCases } from '../../explore/report-cases.ts';
 import { relocateReport } from '../../explore/relocate-report.ts';
 import { recordFailures } from '../../explore/record.ts';
@@ -20,7 +20,7 @@ import { formatProblems, loadPlan, type Catalogue, type Plan } from '../../plan/
 import { loadCampaign, type Campaign } from './campaign.ts';
 import { localExecutor, type Executor, type ShrinkRun } from './executor.ts';
 import { EXIT, type ExitCode } from '../exit-codes.ts';
-import { exploreExit } from './explore-exit.ts';
+import { exploreExitCode } from './explore-exit.ts';
 import { explorationLines } from './explore-lines.ts';
 import { exploreProgress } from './explore-progress.ts';
 import { interruption } from '../interruption.ts';
@@ -40,33 +40,33 @@ import { verdictLines } from '../../report/terminal/verdict.ts';
 const TICK_MS = 1000;
 
 export async function exploreFile(
-  asked: string | undefined,
-  given: ExploreCliOptions,
+  planArgument: string | undefined,
+  givenOptions: ExploreCliOptions,
   shrinkRun: ShrinkRun | undefined,
 ): Promise<ExitCode> {
-  const campaign = await loadCampaign(asked, given);
+  const campaign = await loadCampaign(planArgument, givenOptions);
   if (campaign === undefined) return EXIT.usage;
   const options = {
-    ...given,
-    keepGoing: given.keepGoing ?? campaign.plan.explore?.keepGoing ?? false,
+    ...givenOptions,
+    keepGoing: givenOptions.keepGoing ?? campaign.plan.explore?.keepGoing ?? false,
     // Seeds that share nodes would disturb each other with their faults.
     ...(hosts[campaign.plan.host].isExclusive && { jobs: 1 }),
   };
   const { queue, shard } = options;
   const { file, plan, catalogue, journal } = campaign;
-  const out = humanOutput(options.json);
+  const output = humanOutput(options.json);
   // Include the time from before `--resume`, because the seeds from that time are counted too.
-  const earlier = journal?.elapsed ?? 0;
-  const progress = exploreProgress(stderr, { earlier });
+  const earlierElapsedMs = journal?.elapsedMs ?? 0;
+  const progress = exploreProgress(stderr, { earlierElapsedMs });
   const write = (line: string): void => {
     progress.clear();
-    out.line(line);
+    output.line(line);
   };
   const interrupt = interruption(write);
-  const started = new Date();
+  const startedAt = new Date();
   const folder =
     journal === undefined
-      ? new ExplorationFolder(options.out, plan.name, plan.seed, started)
+      ? new ExplorationFolder(options.out, plan.name, plan.seed, startedAt)
       : ExplorationFolder.open(journal.folder);
   for (const line of campaignHeader(campaign, options)) write(line);
   let executor: Executor | undefined;
@@ -85,13 +85,13 @@ export async function exploreFile(
             signal: interrupt.signal,
             shouldShrink: shrinkRun !== undefined,
           });
-    const { workerStatus, broken, shrink, explain } = executor;
-    const signal = AbortSignal.any([interrupt.signal, broken]);
+    const { workerStatus, failureSignal, shrink, explain } = executor;
+    const signal = AbortSignal.any([interrupt.signal, failureSignal]);
     // Print each new kind of failure immediately, because the report may be hours away.
     const tellFailures = newKindListener(({ checker, summary }, { seed, plan: saved, withoutRestart }) => {
-      const how = withoutRestart === undefined ? '' : ', without a restart';
+      const restartSuffix = withoutRestart === undefined ? '' : ', without a restart';
       write(
-        `${chalk.red('✗')} seed ${seed}${how}, ${printableLine(checker)}: ${printableLine(elidedSummary(withoutRestart ?? summary))}`,
+        `${chalk.red('✗')} seed ${seed}${restartSuffix}, ${printableLine(checker)}: ${printableLine(elidedSummary(withoutRestart ?? summary))}`,
       );
       if (saved !== undefined && hasVerdict(checker)) explain?.(loadSavedPlan(saved, catalogue));
     });
@@ -102,36 +102,42 @@ export async function exploreFile(
     const surveyResult = options.moments
       ? await survey(campaign, executor.trial, options, { signal, write })
       : undefined;
-    const { explored, elapsed, peakMemory } = await exploreWithExecutor(executor, campaign, options, {
+    const {
+      exploration: explored,
+      elapsedMs,
+      peakMemory,
+    } = await exploreWithExecutor(executor, campaign, options, {
       signal,
       surveyResult,
       onFallback: ({ host, why }) => {
-        const how =
+        const fallbackText =
           host === plan.host ? 'without holds and coverage' : `on ${host} where ${plan.host} cannot`;
-        if (!hasFallenBack) write(chalk.yellow(`running seeds ${how}: ${printableLine(why)}`));
+        if (!hasFallenBack) write(chalk.yellow(`running seeds ${fallbackText}: ${printableLine(why)}`));
         hasFallenBack = true;
       },
-      onFailedStart: (seed, why) =>
+      onFailedStart: (seed, reason) =>
         write(
           chalk.dim(
-            printableLine(`· seed ${seed} ran without its startup faults, with which ${elidedSummary(why)}`),
+            printableLine(
+              `· seed ${seed} ran without its startup faults, with which ${elidedSummary(reason)}`,
+            ),
           ),
         ),
-      reportProgress: (known) => {
-        progress.update(known, workerStatus());
-        if (known === undefined) return;
-        if (options.keepGoing) tellFailures(known.failures);
-        tellKnown(known.known);
+      reportProgress: (exploration) => {
+        progress.update(exploration, workerStatus());
+        if (exploration === undefined) return;
+        if (options.keepGoing) tellFailures(exploration.failures);
+        tellKnown(exploration.knownFailures);
       },
       save: (found) => relative(process.cwd(), folder.savePlan(found)),
     });
     progress.clear();
-    broken.throwIfAborted();
+    failureSignal.throwIfAborted();
     const { verbose } = options;
     // Unless the output is verbose, the verdict of a failing run is printed only if shrinking does not replace it.
     const deferred = new Map<string, readonly string[]>();
     const recorded = await recordFailures(explored.failures.groups, {
-      out: options.out,
+      resultsFolder: options.out,
       signal,
       onEvent: (event) => {
         if (event.kind !== 'judged') return;
@@ -146,7 +152,7 @@ export async function exploreFile(
         `faultline run ${shellWord(saved)}`,
       ],
     });
-    broken.throwIfAborted();
+    failureSignal.throwIfAborted();
     const missing = explored.coverage.marks.filter(({ seeds }) => seeds === 0).map(({ mark }) => mark);
     const reach =
       options.reach && missing.length > 0
@@ -162,7 +168,7 @@ export async function exploreFile(
       steered: steer,
       interrupted: interrupt.signal.aborted,
       jobs,
-      elapsed: earlier + elapsed,
+      elapsed: earlierElapsedMs + elapsedMs,
       peakMemory,
       reach,
       recorded,
@@ -175,27 +181,38 @@ export async function exploreFile(
     for (const line of explorationLines(report, reportFolder, options)) write(line);
     const findings = report.failures.filter(({ checker }) => hasVerdict(checker));
     if (options.updateKnown)
-      write(`${options.known}: ${plural(addKnown(options.known!, findings), 'finding')} added`);
+      write(`${options.known}: ${plural(addKnownFindings(options.known!, findings), 'finding')} added`);
     const isEmptyShard = shard !== undefined && campaign.seeds < shard.index;
-    writeReports(options.reporter, isEmptyShard ? [] : campaignCases(report, reportFolder), started, out);
-    const scope = { started, isWhole: !report.interrupted, ...(shard && { shard: shardName(shard) }) };
+    writeReports(
+      options.reporter,
+      isEmptyShard ? [] : campaignCases(report, reportFolder),
+      startedAt,
+      output,
+    );
+    const scope = { startedAt, isComplete: !report.interrupted, ...(shard && { shard: shardName(shard) }) };
     for (const line of recordTrend(options.trend, report, scope)) write(line);
     if (options.json) stdout.json(report);
     if (shard !== undefined) {
-      const over = { started, interrupted: interrupt.signal.aborted };
+      const completion = { startedAt, interrupted: interrupt.signal.aborted };
       const bounded = { ...options, seeds: campaign.seeds };
-      write(recordExploration(shard, campaign, report, bounded, over));
+      write(recordExploration(shard, campaign, report, bounded, completion));
     }
     for (const { folder, signature, confirmed } of recorded) {
       const canShrink = shrink !== undefined && confirmed && !interrupt.signal.aborted;
       const isShrunk =
         canShrink &&
-        (await shrink(folder, { signature, out: options.out, signal: interrupt.signal, write, verbose }));
+        (await shrink(folder, {
+          signature,
+          resultsFolder: options.out,
+          signal: interrupt.signal,
+          write,
+          verbose,
+        }));
       if (!isShrunk) for (const line of deferred.get(resolve(folder)) ?? []) write(line);
     }
     isOver = !interrupt.signal.aborted;
     if (!isOver && queue !== undefined) write('to continue, run the same command with --resume');
-    return shard === undefined ? exploreExit(report) : shardExit(report, isEmptyShard);
+    return shard === undefined ? exploreExitCode(report) : shardExitCode(report, isEmptyShard);
   } catch (error) {
     if (error instanceof UnexplorableError) {
       progress.clear();
@@ -222,37 +239,37 @@ interface ExploreCallbacks extends Required<
   Pick<ExploreOptions, 'signal' | 'save' | 'onFallback' | 'onFailedStart'>
 > {
   readonly surveyResult: SurveyResult | undefined;
-  readonly reportProgress: (known: ExplorationResult | undefined) => void;
+  readonly reportProgress: (explorationResult: ExplorationResult | undefined) => void;
 }
 
 async function exploreWithExecutor(
-  { runner, jobs, maxSeedsInFlight: lag, abortQueuedSeeds: withdraw }: Executor,
-  { plan, space, trial, catalogue, seeds, known }: Campaign,
+  { runner, jobs, maxSeedsInFlight, abortQueuedSeeds }: Executor,
+  { plan, space, trial, catalogue, seeds, knownSignatures }: Campaign,
   options: ExploreCliOptions,
   { reportProgress, surveyResult, ...callbacks }: ExploreCallbacks,
-): Promise<{ explored: ExplorationResult; elapsed: number; peakMemory: number }> {
+): Promise<{ exploration: ExplorationResult; elapsedMs: number; peakMemory: number }> {
   const { steer, keepGoing = false, for: duration = Infinity } = options;
   const begin = performance.now();
   let latest: ExplorationResult | undefined;
   const ticks = setInterval(() => {
     reportProgress(latest);
-    if (performance.now() - begin >= duration) withdraw?.();
+    if (performance.now() - begin >= duration) abortQueuedSeeds?.();
   }, TICK_MS);
   const runs = resolve(options.out, plan.name);
   // The nodes of host `process` do not report their marks.
   const reportsMarks = trial.cost === 'thread' || space.isProgram;
-  const explored = await explore(space, {
+  const exploration = await explore(space, {
     ...callbacks,
     runner,
-    first: plan.seed,
+    firstSeed: plan.seed,
     seeds,
     ...(options.shard && { shard: options.shard }),
     duration,
     jobs,
-    lag,
+    steeringLag: maxSeedsInFlight,
     steer,
     keepGoing,
-    known,
+    knownSignatures,
     ...surveyResult,
     marks: (reportsMarks ? systemEntryOf(plan, catalogue).marks : undefined) ?? {},
     onSeed: (progress) => {
@@ -266,8 +283,8 @@ async function exploreWithExecutor(
   }).finally(() => clearInterval(ticks));
   // maxRSS is in KiB and includes all threads.
   return {
-    explored,
-    elapsed: performance.now() - begin,
+    exploration,
+    elapsedMs: performance.now() - begin,
     peakMemory: process.resourceUsage().maxRSS * 1024,
   };
 }
@@ -276,10 +293,10 @@ async function exploreWithExecutor(
  * Returns the exit code of one shard. An empty shard passes. A shard that misses an expected violation is unknown,
  * because another shard may have found it.
  */
-function shardExit(report: ExplorationReport, isEmpty: boolean): ExitCode {
+function shardExitCode(report: ExplorationReport, isEmpty: boolean): ExitCode {
   if (report.interrupted) return EXIT.interrupted;
   if (isEmpty) return EXIT.met;
-  const exit = exploreExit(report);
+  const exit = exploreExitCode(report);
   return exit === EXIT.violated && report.tally.invalid === 0 ? EXIT.unknown : exit;
 }
 

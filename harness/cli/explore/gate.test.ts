@@ -2,7 +2,7 @@
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { explore } from '../../explore/explore.ts';
-import { catalogue, planFrom, SMALL } from '../../explore/fixtures/plans.ts';
+import { catalogue, planFrom, SMALL_PLAN } from '../../explore/fixtures/plans.ts';
 import { mergedReport } from '../../explore/merged-report.ts';
 import type { SeedOutcome } from '../../explore/outcome.ts';
 import { campaignCases } from '../../explore/report-cases.ts';
@@ -10,7 +10,7 @@ import { explorationReportSchema } from '../../explore/report-schema.ts';
 import { reportOf } from '../../explore/report.ts';
 import { buildSpace, type Space } from '../../explore/space.ts';
 import { isFailingStatus } from '../../report/test-case.ts';
-import { exploreExit } from './explore-exit.ts';
+import { exploreExitCode } from './explore-exit.ts';
 
 const WRONG_RESULT_SIGNATURES = ['set: lost element', 'set: phantom element', 'linearizable: stale read'];
 const FAILURE_SIGNATURES = [
@@ -53,10 +53,12 @@ function outcomeOf({ end, findings, isUndecided }: Seed): SeedOutcome {
   };
 }
 
-function shouldPass(seeds: readonly Seed[], known: readonly string[], percent: number): boolean {
+function shouldPass(seeds: readonly Seed[], knownSignatures: readonly string[], percent: number): boolean {
   const isExcused = ({ findings, variant = [] }: Seed): boolean =>
     findings.every(
-      (one) => known.includes(one) || (variant === 'bare' ? WRONG_RESULT_SIGNATURES : variant).includes(one),
+      (one) =>
+        knownSignatures.includes(one) ||
+        (variant === 'bare' ? WRONG_RESULT_SIGNATURES : variant).includes(one),
     );
   // A crash or a stall is the reason why other checks cannot decide.
   const unknown = seeds.filter(
@@ -73,7 +75,7 @@ test(
   'a campaign passes if and only if every finding is known and enough seeds are conclusive',
   { tags: ['deep'] },
   async () => {
-    const plan = planFrom(SMALL);
+    const plan = planFrom(SMALL_PLAN);
     const root = buildSpace(plan, catalogue);
     const outcomes = new Set<boolean>();
     const campaigns = fc.record({
@@ -88,7 +90,7 @@ test(
         const configure = (seed: number): Space => {
           const { variant } = seeds[seed]!;
           const expectedFindings = variant === 'bare' ? undefined : variant;
-          return { ...root, ...(variant && { documented: { expect: 'invalid', expectedFindings } }) };
+          return { ...root, ...(variant && { documentedFindings: { expect: 'invalid', expectedFindings } }) };
         };
         const reports = [];
         for (let index = 1; index <= shards; index++) {
@@ -96,14 +98,14 @@ test(
             { ...root, configure },
             {
               runner: { run: async ({ seed }) => outcomeOf(seeds[seed]!) },
-              first: 0,
+              firstSeed: 0,
               seeds: seeds.length,
               shard: { index, of: shards },
               duration: Infinity,
               jobs: 2,
               steer: false,
               keepGoing,
-              known: new Set(known),
+              knownSignatures: new Set(known),
               signal: new AbortController().signal,
               marks: {},
               save: ({ seed }) => `${seed}.yaml`,
@@ -129,7 +131,7 @@ test(
         const merged = mergedReport(reports);
         const passes = shouldPass(seeds, known, percent);
         outcomes.add(passes);
-        expect(exploreExit(merged) === 0).toBe(passes);
+        expect(exploreExitCode(merged) === 0).toBe(passes);
         expect(campaignCases(merged, undefined).some(({ status }) => isFailingStatus(status))).toBe(!passes);
       }),
       { numRuns: 400 },

@@ -42,11 +42,13 @@ export function campaignMismatch(
   options: SeedSelectionOptions,
 ): string | undefined {
   const now = journalHeaderOf(plan, options);
-  const was = journal.head;
-  const differs = (what: string, field: keyof typeof now): readonly string[] =>
-    now[field] === was[field]
+  const recordedHead = journal.head;
+  const differs = (label: string, field: keyof typeof now): readonly string[] =>
+    now[field] === recordedHead[field]
       ? []
-      : [`${what} ${String(now[field] ?? 'none')}, and ${String(was[field] ?? 'none')} when it began`];
+      : [
+          `${label} ${String(now[field] ?? 'none')}, and ${String(recordedHead[field] ?? 'none')} when it began`,
+        ];
   const differences = [
     ...differs('Faultline is', 'faultline'),
     ...differs('the plan’s text is', 'plan'),

@@ -12,7 +12,7 @@ import type { ShrinkReport } from '../../shrink/report.ts';
 const CLI_PATH = fileURLToPath(new URL('../../../dist/harness/cli/main.js', import.meta.url));
 const PLAN = fileURLToPath(new URL('fixtures/store.yaml', import.meta.url));
 const DEEP_TEST_OPTIONS = { tags: ['deep'] };
-const { works } = await trySandbox();
+const { isSupported } = await trySandbox();
 
 let folder: string;
 beforeEach(() => void (folder = mkdtempSync(join(tmpdir(), 'faultline-explore-'))));
@@ -23,7 +23,7 @@ const runsOf = (plan: string): string[] =>
   readdirSync(join(folder, 'results', plan)).filter((name) => !name.startsWith('explored-'));
 
 async function explore(...args: string[]): Promise<ExplorationReport & { exitCode: number | undefined }> {
-  const ran = await faultline(
+  const commandResult = await faultline(
     'explore',
     PLAN,
     '--host',
@@ -34,11 +34,11 @@ async function explore(...args: string[]): Promise<ExplorationReport & { exitCod
     '--json',
     ...args,
   );
-  expect(ran.stdout, ran.stderr).not.toBe('');
-  return { ...(JSON.parse(ran.stdout) as ExplorationReport), exitCode: ran.exitCode };
+  expect(commandResult.stdout, commandResult.stderr).not.toBe('');
+  return { ...(JSON.parse(commandResult.stdout) as ExplorationReport), exitCode: commandResult.exitCode };
 }
 
-describe.skipIf(!works)('a server that does not sync', () => {
+describe.skipIf(!isSupported)('a server that does not sync', () => {
   test(
     'a server that does not sync loses a write, and the shrunk run is retried in real time',
     DEEP_TEST_OPTIONS,

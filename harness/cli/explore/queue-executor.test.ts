@@ -2,7 +2,7 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
-import { planFrom, SMALL } from '../../explore/fixtures/plans.ts';
+import { planFrom, SMALL_PLAN } from '../../explore/fixtures/plans.ts';
 import { Journal } from '../../explore/journal.ts';
 import type { Plan } from '../../plan/index.ts';
 import { campaignMismatch, journalHeaderOf } from './journal-head.ts';
@@ -29,7 +29,7 @@ describe('resuming a campaign', () => {
   beforeEach(() => {
     folder = mkdtempSync(join(tmpdir(), 'faultline-resume-'));
     writeFileSync(join(folder, 'index.js'), 'export const system = 1;');
-    const small = planFrom(SMALL);
+    const small = planFrom(SMALL_PLAN);
     plan = { ...small, system: { ...small.system, name: folder } };
     journal = Journal.begin(folder, { id: 'x', ...journalHeaderOf(plan, options) });
   });

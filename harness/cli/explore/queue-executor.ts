@@ -13,7 +13,7 @@ import {
   explanationOf,
   fetchedRun,
   packedVerdict,
-  type FetchedOptions,
+  type FetchedRunOptions,
   type FetchedRun,
 } from '../../queue/fetched-run.ts';
 import { omittedFilesMessage } from '../../queue/packed-folder.ts';
@@ -79,8 +79,8 @@ export async function queueExecutor(campaign: Campaign, options: QueueExecutorOp
     server.close();
     throw error;
   }
-  const save = (run: PackedRun, reproduce: FetchedOptions['reproduce'], isLatest = true): FetchedRun => {
-    const saved = fetchedRun(run, { out, system: name, reproduce, isLatest });
+  const save = (run: PackedRun, reproduce: FetchedRunOptions['reproduce'], isLatest = true): FetchedRun => {
+    const saved = fetchedRun(run, { resultsFolder: out, system: name, reproduce, isLatest });
     const lacking = omittedFilesMessage(run.folder);
     if (lacking !== undefined) write(`${relative(process.cwd(), saved.folder)}: ${lacking}`);
     return saved;
@@ -98,7 +98,7 @@ export async function queueExecutor(campaign: Campaign, options: QueueExecutorOp
       limit,
       module: isOwn ? { path: systemDisplayPath(name), digest: digestOf(name) } : undefined,
     },
-    onRefusal: (worker, why) => write(`worker ${worker} can’t take part: ${why}`),
+    onRefusal: (worker, reason) => write(`worker ${worker} can’t take part: ${reason}`),
     onRun: (_, run) => save(run, (path) => [replay(path)], false).folder,
   });
   /** Each failing run is fetched once and shared between `explain` and `record`. */
@@ -108,13 +108,13 @@ export async function queueExecutor(campaign: Campaign, options: QueueExecutorOp
     fetching.set(failing.seed, run);
     return run;
   };
-  const tell = (seed: number, verdict: RunVerdict | undefined): void => {
+  const printVerdict = (seed: number, verdict: RunVerdict | undefined): void => {
     for (const line of verdict === undefined ? [] : explanationOf(verdict)) write(`seed ${seed}: ${line}`);
   };
   const explain = (failing: Plan): void => {
     const { seed } = failing;
     void fetched(failing, queueClient.failureSignal).then(
-      (run) => tell(seed, run && packedVerdict(run)),
+      (run) => printVerdict(seed, run && packedVerdict(run)),
       () => undefined, // on failure, `record` fetches the run again and reports the error
     );
   };
@@ -171,7 +171,7 @@ export async function queueExecutor(campaign: Campaign, options: QueueExecutorOp
           ? `no worker: ${workerInstructions(queue)}`
           : `${plural(queueClient.workers.count, 'worker')} (${plural(queueClient.workers.cores, 'core')})`,
     abortQueuedSeeds: () => queueClient.withdraw(),
-    broken: queueClient.failureSignal,
+    failureSignal: queueClient.failureSignal,
     close: async (isOver) => {
       await queueClient.close(isOver);
       server.close();

@@ -49,7 +49,7 @@ export async function survey(
   return {
     strategy: momentStrategy({ ...fresh, plan }, moments, loses),
     // This first run counts towards `--seeds`.
-    runner: { run: async (next, own) => (next === plan ? outcome : runner.run(next, own)) },
+    runner: { run: async (next, runSignal) => (next === plan ? outcome : runner.run(next, runSignal)) },
     seeds: Math.min(seeds, 1 + moments.length),
   };
 }

@@ -7,7 +7,7 @@ import { printableLine } from '../../words/printable.ts';
 import { plural } from '../../words/text.ts';
 
 /** The maximum number of changes to print. The trend file has the full lists. */
-const MAX_LISTED = 8;
+const MAX_LISTED_CHANGES = 8;
 
 /** Returns an error message if the trend file is unusable. Called before the campaign, which may take hours. */
 export function whyNoTrend(file: string | undefined): string | undefined {
@@ -25,27 +25,32 @@ export function whyNoTrend(file: string | undefined): string | undefined {
 export function recordTrend(
   file: string | undefined,
   report: ExplorationReport,
-  { started, isWhole, shard }: { readonly started: Date; readonly isWhole: boolean; readonly shard?: string },
+  {
+    startedAt,
+    isComplete,
+    shard,
+  }: { readonly startedAt: Date; readonly isComplete: boolean; readonly shard?: string },
 ): readonly string[] {
   if (file === undefined) return [];
-  if (!isWhole || report.tally.seeds === 0)
+  if (!isComplete || report.tally.seeds === 0)
     return [
       chalk.dim(`trend:         not recorded in ${printableLine(file)}, because the campaign is incomplete`),
     ];
   const scope = `trend:         covers only shard ${shard}; faultline merge --trend records all shards`;
   return [
-    ...trendLines(addToTrend(file, report, started, shard), printableLine(file)),
+    ...trendLines(addToTrend(file, report, startedAt, shard), printableLine(file)),
     ...(shard === undefined ? [] : [chalk.dim(scope)]),
   ];
 }
 
-function trendLines({ line, before, gained, lost }: Trend, file: string): readonly string[] {
-  if (before === undefined) return [chalk.dim(`trend:         the first line for ${line.plan} in ${file}`)];
+function trendLines({ line, previousLine, gainedItems, lostItems }: Trend, file: string): readonly string[] {
+  if (previousLine === undefined)
+    return [chalk.dim(`trend:         the first line for ${line.plan} in ${file}`)];
   const listed = (names: readonly string[]): string =>
-    `${names.slice(0, MAX_LISTED).map(printableLine).join(', ')}${names.length > MAX_LISTED ? ', …' : ''}`;
+    `${names.slice(0, MAX_LISTED_CHANGES).map(printableLine).join(', ')}${names.length > MAX_LISTED_CHANGES ? ', …' : ''}`;
   return [
-    `since ${printableLine(before.date)}, with ${plural(before.seeds, 'seed')}: ${line.marks} marks, previously ${before.marks}`,
-    ...(gained.length > 0 ? [chalk.green(`  new marks:    ${listed(gained)}`)] : []),
-    ...(lost.length > 0 ? [chalk.yellow(`  lost marks:   ${listed(lost)}`)] : []),
+    `since ${printableLine(previousLine.date)}, with ${plural(previousLine.seeds, 'seed')}: ${line.marks} marks, previously ${previousLine.marks}`,
+    ...(gainedItems.length > 0 ? [chalk.green(`  new marks:    ${listed(gainedItems)}`)] : []),
+    ...(lostItems.length > 0 ? [chalk.yellow(`  lost marks:   ${listed(lostItems)}`)] : []),
   ];
 }

@@ -4,23 +4,26 @@ import type { ExplorationReport } from '../../explore/report.ts';
 import { printableLine } from '../../words/printable.ts';
 
 /** `report.json` has the full list. */
-const MAX_LISTED = 8;
+const MAX_LISTED_ITEMS = 8;
 
-export function unreachedLines({ met, reach, marks }: ExplorationReport): readonly string[] {
-  const never = met.filter(({ seeds }) => seeds === 0);
-  const width = Math.max(0, ...never.slice(0, MAX_LISTED).map(({ name }) => printableLine(name).length));
-  const more = never.length - MAX_LISTED;
-  const rows = never
-    .slice(0, MAX_LISTED)
+export function unreachedCoverageLines({ met, reach, marks }: ExplorationReport): readonly string[] {
+  const unreachedItems = met.filter(({ seeds }) => seeds === 0);
+  const width = Math.max(
+    0,
+    ...unreachedItems.slice(0, MAX_LISTED_ITEMS).map(({ name }) => printableLine(name).length),
+  );
+  const omittedCount = unreachedItems.length - MAX_LISTED_ITEMS;
+  const rows = unreachedItems
+    .slice(0, MAX_LISTED_ITEMS)
     .map(
       ({ name, reach: by }) => `  ${chalk.yellow(printableLine(name).padEnd(width))}  ${printableLine(by)}`,
     );
   const isMarkMissing = marks.some(({ seeds }) => seeds === 0);
   return [
-    ...(never.length > 0
+    ...(unreachedItems.length > 0
       ? ['', chalk.dim('  never covered, and the options that would cover it'), ...rows]
       : []),
-    ...(more > 0 ? [chalk.dim(`  … and ${more} more, in report.json`)] : []),
+    ...(omittedCount > 0 ? [chalk.dim(`  … and ${omittedCount} more, in report.json`)] : []),
     ...(reach === undefined && isMarkMissing
       ? ['', chalk.dim('  --reach searches for options that reach the missing marks')]
       : []),
@@ -28,7 +31,7 @@ export function unreachedLines({ met, reach, marks }: ExplorationReport): readon
 }
 
 /** Formats the result of `--reach`. */
-export function reachLines(reach: NonNullable<ExplorationReport['reach']>): readonly string[] {
+export function markSearchLines(reach: NonNullable<ExplorationReport['reach']>): readonly string[] {
   const width = Math.max(0, ...reach.map(({ mark }) => printableLine(mark).length));
   return reach.map(({ mark, by, seeds, tried }) => {
     const name = printableLine(mark).padEnd(width);

@@ -22,7 +22,7 @@ function editFile(file: string, change: (text: string) => string): void {
 
 afterEach(() => void vi.unstubAllEnvs());
 
-test('a directory without tests is refused, and the packages with tests are named', async () => {
+test('go-test rejects a directory without tests, and names the packages that have tests', async () => {
   const { exitCode, stderr } = await faultlineIn(folderWith('lab'), 'go-test', 'lab');
   expect([exitCode, stderr]).toEqual([
     254,
@@ -30,7 +30,7 @@ test('a directory without tests is refused, and the packages with tests are name
   ]);
 });
 
-test('a missing Go installation is reported', async () => {
+test('go-test reports a missing Go installation', async () => {
   vi.stubEnv('PATH', '');
   const { exitCode, stderr } = await faultlineIn(folderWith('lab'), 'go-test', 'lab/raft');
   expect([exitCode, stderr]).toEqual([254, expect.stringContaining('go is not on the PATH')]);
@@ -113,10 +113,13 @@ describe('with Go', { tags: ['deep'] }, () => {
     expect((await runGoTest(folder, ...shellWords(repeat)!.slice(2))).text).toContain('no longer fails');
   });
 
-  test('compile errors and patterns that match nothing are usage errors', async () => {
+  test('go-test reports compile errors and test patterns that match nothing as usage errors', async () => {
     const folder = folderWith('cases');
-    const none = await faultlineIn(folder, 'go-test', 'cases', '--run', 'Nothing');
-    expect([none.exitCode, none.stderr]).toEqual([254, 'faultline: no test in cases matches Nothing']);
+    const emptyResult = await faultlineIn(folder, 'go-test', 'cases', '--run', 'Nothing');
+    expect([emptyResult.exitCode, emptyResult.stderr]).toEqual([
+      254,
+      'faultline: no test in cases matches Nothing',
+    ]);
     editFile(join(folder, 'cases/cases_test.go'), (text) => `${text}var _ = missing\n`);
     const broken = await faultlineIn(folder, 'go-test', 'cases');
     expect([broken.exitCode, broken.stderr]).toEqual([254, expect.stringContaining('undefined: missing')]);

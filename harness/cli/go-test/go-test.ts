@@ -16,7 +16,7 @@ import { plural } from '../../words/text.ts';
 import { EXIT, type ExitCode } from '../exit-codes.ts';
 import { interruption } from '../interruption.ts';
 import { humanOutput, printError, stderr, stdout } from '../output.ts';
-import { SHRINK_BUDGET, withShrinkStatus } from '../shared/hold-shrinking.ts';
+import { SHRINK_BUDGET_MS, withShrinkStatus } from '../shared/hold-shrinking.ts';
 import { runCampaign } from '../shared/seed-campaign.ts';
 import { repeatCommand, type SeedDefaults, type SeedOptions } from '../shared/seed-options.ts';
 import {
@@ -59,7 +59,7 @@ export async function goTest(
         pattern === '' ? `${path} has no tests` : `no test in ${path} matches ${pattern}`,
       );
     const name = relative(goPackage.root, goPackage.folder) || basename(goPackage.folder);
-    const kept = new KeptFailures(join(options.out, 'go-test', name), engine.build);
+    const keptFailures = new KeptFailures(join(options.out, 'go-test', name), engine.build);
     const repeat = ({ test, seed }: TestCase): string =>
       repeatCommand(
         ['go-test', path, '--run', `^${test}$${splitPattern(pattern)[1]}`],
@@ -69,7 +69,7 @@ export async function goTest(
       );
     return await runAll(
       engine,
-      { path, kept, repeat, known: prepared.known, signal: interrupt.signal },
+      { path, keptFailures, repeat, knownSignatures: prepared.knownSignatures, signal: interrupt.signal },
       options,
     );
   } catch (error) {
@@ -86,15 +86,15 @@ export async function goTest(
 
 interface Context {
   readonly path: string;
-  readonly kept: KeptFailures;
-  readonly known: KnownSignatures;
+  readonly keptFailures: KeptFailures;
+  readonly knownSignatures: KnownSignatures;
   readonly signal: AbortSignal;
   repeat(testCase: TestCase): string;
 }
 
 async function runAll(
   engine: OpenedGoEngine,
-  { path, kept, known, signal, repeat }: Context,
+  { path, keptFailures, knownSignatures, signal, repeat }: Context,
   options: GoTestOptions,
 ): Promise<ExitCode> {
   const { seed: firstSeed = 1, seeds, jobs } = options;
@@ -105,13 +105,13 @@ async function runAll(
   output.line(`running ${plural(tests.length, 'test')} with ${plural(seeds, 'seed')}, ${jobs} at a time`);
   const campaign = await runCampaign(engine, options, {
     unit: 'run',
-    known,
+    knownSignatures,
     signal,
     onRun(run, { newFindings, print }) {
       const { test, seed, status } = run;
-      const now = kept.recurrence(run);
+      const now = keptFailures.recurrence(run);
       if (now !== undefined) earlierFailures.push({ test, seed, now });
-      if (status !== 'passed' && status !== 'skipped') kept.save(run);
+      if (status !== 'passed' && status !== 'skipped') keptFailures.save(run);
       for (const skip of run.skips)
         skips.set(skip.test, { ...skip, runs: (skips.get(skip.test)?.runs ?? 0) + 1 });
       if (options.showsOutput) print().program(run.output);
@@ -125,27 +125,27 @@ async function runAll(
   const subject: TestSubject = {
     name: path,
     notes: [...untestedNotes(skippedTests, excludedFiles), ...(engine.holds?.notes.lines ?? [])],
-    outputOf: (testCase) => kept.outputFile(testCase),
+    outputOf: (testCase) => keptFailures.outputFile(testCase),
     repeatOf: repeat,
   };
-  const { verdict, runs, passed, failed, unknown, omitted, interrupted, virtualMs, elapsedMs, groups } =
+  const { verdict, runs, passed, failed, unknown, omitted, wasInterrupted, virtualMs, elapsedMs, groups } =
     campaign;
   const unknownGroups = groups.filter(({ isKnown }) => !isKnown);
   const shrunk = options.shrink
     ? await explainFailures(
         engine,
-        unknownGroups.map(({ first }) => first),
+        unknownGroups.map(({ firstCase }) => firstCase),
         signal,
       )
     : [];
-  const failures = unknownGroups.map(({ finding, first, seeds }, index) => ({
-    test: first.test,
-    ...(finding.test !== first.test && { subtest: finding.test }),
+  const failures = unknownGroups.map(({ finding, firstCase, seeds }, index) => ({
+    test: firstCase.test,
+    ...(finding.test !== firstCase.test && { subtest: finding.test }),
     message: finding.summary,
     ...(finding.place !== undefined && { place: finding.place }),
     seeds,
-    output: subject.outputOf(first),
-    repeat: repeat(first),
+    output: subject.outputOf(firstCase),
+    repeat: repeat(firstCase),
     ...(shrunk[index] && { shrunk: shrunk[index] }),
   }));
   const summary: Summary = {
@@ -162,7 +162,7 @@ async function runAll(
     skipped: omitted,
     skippedTests,
     leftOut: excludedFiles,
-    interrupted,
+    interrupted: wasInterrupted,
     virtualMs: Math.round(virtualMs),
     elapsedMs,
     findings: listedFindings(campaign, subject),
@@ -185,7 +185,7 @@ async function explainFailures(
   failures: readonly TestCase[],
   signal: AbortSignal,
 ): Promise<readonly (HoldExplanation | undefined)[]> {
-  const deadline = performance.now() + SHRINK_BUDGET;
+  const deadline = performance.now() + SHRINK_BUDGET_MS;
   const explained: (HoldExplanation | undefined)[] = [];
   for (const testCase of failures) {
     const budget = deadline - performance.now();

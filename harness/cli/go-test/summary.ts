@@ -9,7 +9,7 @@ import type { TestCase } from '../../seeds/engine.ts';
 import type { HoldExplanation } from '../../seeds/explain-holds.ts';
 import type { FindingGroup } from '../../seeds/finding-groups.ts';
 import { count, elideMiddle, plural } from '../../words/text.ts';
-import { shrunkLines } from '../shared/hold-shrinking.ts';
+import { shrunkHoldLines } from '../shared/hold-shrinking.ts';
 import { roughDuration, type Campaign } from '../shared/seed-campaign.ts';
 import {
   caveatLines,
@@ -72,7 +72,7 @@ export function summaryLines(
   campaign: Campaign<TestRun>,
   subject: TestSubject,
 ): readonly string[] {
-  const { verdict, omitted, interrupted, virtualMs, elapsedMs, groups } = campaign;
+  const { verdict, omitted, wasInterrupted, virtualMs, elapsedMs, groups } = campaign;
   return [
     '',
     ...groups
@@ -84,21 +84,21 @@ export function summaryLines(
       : []),
     ...caveatLines(campaign, subject),
     `${verdictText(campaign)}, ${roughDuration(virtualMs)} of virtual time in ${roughDuration(elapsedMs)}`,
-    ...(verdict === 'valid' && !interrupted
+    ...(verdict === 'valid' && !wasInterrupted
       ? ['Data races are not detected; also run "go test -race".']
       : []),
   ];
 }
 
 export function untestedNotes(skips: Summary['skippedTests'], leftOut: readonly string[]): readonly string[] {
-  const more = skips.length - SHOWN_SKIPS;
+  const omittedCount = skips.length - SHOWN_SKIPS;
   return [
     ...skips
       .slice(0, SHOWN_SKIPS)
       .map(
         ({ test, runs, reason }) => `${test} was skipped in ${plural(runs, 'run')}: ${elideMiddle(reason)}`,
       ),
-    ...(more > 0 ? [`${count(more)} more were skipped; --json lists all`] : []),
+    ...(omittedCount > 0 ? [`${count(omittedCount)} more were skipped; --json lists all`] : []),
     ...(leftOut.length > 0
       ? [`Build constraints left out the tests in ${leftOut.join(', ')}; GOFLAGS=-tags=TAG sets a build tag`]
       : []),
@@ -113,20 +113,20 @@ function verdictText({
   known,
   unknown,
   skipped,
-  interrupted,
+  wasInterrupted,
 }: Campaign<TestRun>): string {
   const others = Object.entries({ known, unknown, skipped }).filter(([, number]) => number > 0);
   const rest =
     others.length === 0 ? '' : ` (${others.map(([name, number]) => `${count(number)} ${name}`).join(', ')})`;
   const share = (number: number): string => `${count(number)} of ${plural(runs, 'run')}`;
   if (verdict === 'invalid') return `${chalk.bold.red('FAILED')}  ${share(failed)}${rest}`;
-  if (interrupted) return `${chalk.bold.yellow('INTERRUPTED')}  ${plural(runs, 'run')}${rest}`;
+  if (wasInterrupted) return `${chalk.bold.yellow('INTERRUPTED')}  ${plural(runs, 'run')}${rest}`;
   if (verdict === 'unknown') return `${chalk.bold.yellow('UNKNOWN')}  ${plural(runs, 'run')}${rest}`;
   return `${chalk.bold.green('PASSED')}  ${passed === runs ? plural(runs, 'run') : share(passed)}${rest}`;
 }
 
 function groupLines(
-  { finding, first, seeds }: FindingGroup<TestRun>,
+  { finding, firstCase, seeds }: FindingGroup<TestRun>,
   subject: TestSubject,
   shrunk: HoldExplanation | undefined,
 ): readonly string[] {
@@ -134,9 +134,9 @@ function groupLines(
     `${chalk.red('✗')} ${chalk.bold(finding.test)} failed with ${plural(seeds.length, 'seed')}: ${seedList(seeds, SHOWN_SEEDS)}`,
     `    ${findingText(finding)}`,
     `    signature: ${quotedSignature(finding)}`,
-    ...(shrunk === undefined ? [] : shrunkLines(shrunk).map((line) => `    ${line}`)),
-    `    output: ${subject.outputOf(first)}`,
-    `    repeat: ${subject.repeatOf(first)}`,
+    ...(shrunk === undefined ? [] : shrunkHoldLines(shrunk).map((line) => `    ${line}`)),
+    `    output: ${subject.outputOf(firstCase)}`,
+    `    repeat: ${subject.repeatOf(firstCase)}`,
     '',
   ];
 }
@@ -149,8 +149,8 @@ function recurrenceLines({ earlierFailures, seeds }: Summary): readonly string[]
         `The code has changed since seed ${seed} failed ${test}. The seed ${RECURRENCE_TEXTS[now]}.`,
     );
   }
-  const still = earlierFailures.filter(({ now }) => now !== 'passes').length;
+  const stillFailingCount = earlierFailures.filter(({ now }) => now !== 'passes').length;
   return [
-    `Still failing: ${count(still)} of the ${plural(earlierFailures.length, 'run')} that failed before the code changed.`,
+    `Still failing: ${count(stillFailingCount)} of the ${plural(earlierFailures.length, 'run')} that failed before the code changed.`,
   ];
 }

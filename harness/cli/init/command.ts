@@ -75,20 +75,24 @@ Examples:
   faultline init mylab --for go-lab && cd mylab && go build -o server . && faultline run plan.yaml
   faultline init --for go-lab --from ~/6.5840`,
     )
-    .action(async (given: string | undefined, options: InitOptions, command: Command) => {
-      const { program, for: what, from: paths = [] } = options;
+    .action(async (argument: string | undefined, options: InitOptions, command: Command) => {
+      const { program, for: projectKind, from: paths = [] } = options;
       const [from] = paths;
-      if (from !== undefined && what === undefined && (await import('./source.ts')).isComposeSource(from)) {
+      if (
+        from !== undefined &&
+        projectKind === undefined &&
+        (await import('./source.ts')).isComposeSource(from)
+      ) {
         const { initFromCompose } = await import('./compose/from-compose.ts');
-        process.exitCode = initFromCompose(given, { ...options, from: paths });
+        process.exitCode = initFromCompose(argument, { ...options, from: paths });
         return;
       }
       const misplaced = (['service', 'profile', 'json'] as const).find((name) => options[name] !== undefined);
       if (misplaced !== undefined) command.error(`error: --${misplaced} needs --from with a compose file`);
       if (paths.length > 1) command.error('error: only compose files can be combined with a repeated --from');
       const name =
-        given ??
-        (what === 'go-lab' || from !== undefined
+        argument ??
+        (projectKind === 'go-lab' || from !== undefined
           ? LAB_NAME
           : command.error("error: missing required argument 'name'"));
       if (from !== undefined) {
@@ -97,6 +101,6 @@ Examples:
         return;
       }
       const { init } = await import('./init.ts');
-      process.exitCode = await init(name, what ?? (program === true ? 'program' : 'system'));
+      process.exitCode = await init(name, projectKind ?? (program === true ? 'program' : 'system'));
     });
 }

@@ -12,8 +12,8 @@ const NAME_PLACEHOLDER = 'NAME';
 export async function createProject(path: string, files: ReadonlyMap<string, string>): Promise<boolean> {
   const folder = resolve(path);
   const name = basename(folder);
-  const refuse = (why: string): false => {
-    printError(`${path}: ${why}`);
+  const refuse = (reason: string): false => {
+    printError(`${path}: ${reason}`);
     return false;
   };
   if (!isPlanName(name))

@@ -50,7 +50,7 @@ describe('init', () => {
 
   const hasGo = execaSync('which', ['go'], { reject: false }).exitCode === 0;
 
-  test('a Go lab project gets valid plans', { tags: ['deep'] }, async () => {
+  test('init generates valid plans for a Go lab project', { tags: ['deep'] }, async () => {
     await faultline('', 'init', 'lab', '--for', 'go-lab');
     const valid = await faultline('lab', 'validate', 'plan.yaml', 'bug.yaml');
     expect(valid.exitCode, valid.stderr).toBe(0);
@@ -67,7 +67,7 @@ describe('init', () => {
     },
   );
 
-  test('a directory that cannot be created is rejected, and nothing is left behind', async () => {
+  test('init rejects a directory that cannot be created, and leaves nothing behind', async () => {
     symlinkSync('nowhere', join(folder, 'link'));
     const init = await faultline('', 'init', 'link/demo');
     expect(init.exitCode, init.stdout).toBe(254);
@@ -107,8 +107,8 @@ describe('init', () => {
       const shrunk = await faultline(at, 'shrink');
       expect(shrunk.exitCode, shrunk.stderr).toBe(0);
       expect((await faultline(at, 'replay')).stdout).toContain('identical, byte for byte');
-      const again = await faultline(at, 'run', 'results/latest/plan.yaml');
-      expect(again.stdout, again.stderr).toContain('INVALID, as expected');
+      const rerun = await faultline(at, 'run', 'results/latest/plan.yaml');
+      expect(rerun.stdout, rerun.stderr).toContain('INVALID, as expected');
     },
   );
 
@@ -117,10 +117,10 @@ describe('init', () => {
     { tags: ['deep'] },
     async () => {
       await initDemoProject();
-      const out = join(folder, 'out');
-      await faultline('demo', 'run', 'bug.yaml', '--host', 'sim', '--out', out);
-      const kept = readFileSync(join(out, 'latest', 'plan.yaml'), 'utf8');
-      expect(kept).toContain(`name: ${join(folder, 'demo', 'system')}\n`);
+      const resultsFolder = join(folder, 'out');
+      await faultline('demo', 'run', 'bug.yaml', '--host', 'sim', '--out', resultsFolder);
+      const savedPlan = readFileSync(join(resultsFolder, 'latest', 'plan.yaml'), 'utf8');
+      expect(savedPlan).toContain(`name: ${join(folder, 'demo', 'system')}\n`);
       expect((await faultline('', 'replay', 'out/latest')).stdout).toContain('identical, byte for byte');
     },
   );
@@ -130,12 +130,12 @@ describe('init', () => {
     ['.', 'already exists'],
     ['a b', 'expected a name'],
     ['latest', 'expected a name'],
-  ])('init rejects the name %s and writes nothing', async (name, why) => {
+  ])('init rejects the name %s and writes nothing', async (name, reason) => {
     mkdirSync(join(folder, 'demo'));
     writeFileSync(join(folder, 'demo', 'plan.yaml'), 'mine');
     const init = await faultline('', 'init', name);
     expect(init.exitCode).toBe(254);
-    expect(init.stderr).toContain(why);
+    expect(init.stderr).toContain(reason);
     expect(readdirSync(folder)).toEqual(['demo']);
     expect(readFileSync(join(folder, 'demo', 'plan.yaml'), 'utf8')).toBe('mine');
   });
@@ -159,27 +159,27 @@ test(
   },
 );
 
-test('list describes a custom system', async () => {
+test('`faultline list` describes a custom system', async () => {
   await initDemoProject();
   const list = await faultline('demo', 'list', 'bugs', '--system', './system', '--json');
   const bugs = JSON.parse(list.stdout) as { name: string }[];
   expect(bugs.map(({ name }) => name)).toEqual(['ack-before-sync', 'read-from-followers']);
-  const none = await faultline('demo', 'list', '--system', './other');
-  expect(none.exitCode).toBe(254);
-  expect(none.stderr).toContain('there is no system');
+  const emptyResult = await faultline('demo', 'list', '--system', './other');
+  expect(emptyResult.exitCode).toBe(254);
+  expect(emptyResult.stderr).toContain('there is no system');
 });
 
 describe('invariants of a custom system', () => {
   const ASKED = ['--set', 'checks=[linearizable, invariants]'];
 
   /**
-   * Replaces `was` with `now` in a file of the system. Call before the system is loaded, because Node caches modules.
+   * Replaces `oldText` with `now` in a file of the system. Call before the system is loaded, because Node caches modules.
    */
-  function change(name: string, was: string, now: string, project = 'demo'): void {
+  function change(name: string, oldText: string, now: string, project = 'demo'): void {
     const file = join(folder, project, 'system', name);
     const text = readFileSync(file, 'utf8');
-    expect(text).toContain(was);
-    writeFileSync(file, text.replace(was, now));
+    expect(text).toContain(oldText);
+    writeFileSync(file, text.replace(oldText, now));
   }
 
   test(

@@ -12,7 +12,7 @@ export function inspectCommand(names: InterpretationNames): Command {
     .option('--messages <op>', 'show the messages or SQL statements of the operation with this index')
     .option('--ops', 'print the operations that match the filters')
     .option('--filter <text>', 'filter expression, as typed after / in the inspector');
-  for (const [flags, about] of FILTER_OPTIONS) command.option(flags, about);
+  for (const [flags, description] of FILTER_OPTIONS) command.option(flags, description);
   return withInterpretationOptions(command, names, '--keys')
     .option('--out <dir>', 'directory that contains the run folders', 'results')
     .option('--json', 'print JSON instead of opening the inspector; one line per operation with --ops')

@@ -79,8 +79,8 @@ export async function printOps(run: Run, filter: string, json: boolean): Promise
   await run.history.load(() => undefined);
   const parsed = parseFilter(filter);
   const terms = 'filter' in parsed ? parsed.filter : [];
-  const wrong = unknownFault(terms, filter, run.windows);
-  if (wrong !== undefined) throw new BadFilterError(wrong.problem);
+  const filterProblem = unknownFault(terms, filter, run.windows);
+  if (filterProblem !== undefined) throw new BadFilterError(filterProblem.problem);
   const lineOf = rowPrinter(run);
   let rows: { readonly row: Row; readonly at: number }[] = [];
   const flush = (): void => {
@@ -116,17 +116,17 @@ export async function printMessages(run: Run, written: string, json: boolean): P
     throw new NoRunOrHistoryError(`${run.name} has no messages: ${whyNoMessages(run)}`);
   const ops = new OperationFinder([Number(index)]);
   await readOps(file, (op) => ops.push(op));
-  const [asked] = ops.found;
-  if (asked === undefined) throw new NoRunOrHistoryError(`${run.name} has no client's op ${index}`);
-  const way = await traceOperation(messages, asked);
-  if (way === undefined)
+  const [operation] = ops.foundOperations;
+  if (operation === undefined) throw new NoRunOrHistoryError(`${run.name} has no client's op ${index}`);
+  const trace = await traceOperation(messages, operation);
+  if (trace === undefined)
     throw new NoRunOrHistoryError(`no message of op ${index} was kept: ${MESSAGE_RETENTION_NOTE}`);
   if (json) {
-    stdout.json({ ...asked, ...way, words: [...way.words] });
+    stdout.json({ ...operation, ...trace, words: [...trace.words] });
     return;
   }
-  stdout.line(printableLine(titleOf(asked)));
-  for (const { text, kind } of drawTrace(way, WIDTH)) write([span(text, TRACE_LINE_STYLES[kind])]);
+  stdout.line(printableLine(titleOf(operation)));
+  for (const { text, kind } of drawTrace(trace, WIDTH)) write([span(text, TRACE_LINE_STYLES[kind])]);
 }
 
 async function printStatements(run: Run, file: string, index: number, json: boolean): Promise<void> {

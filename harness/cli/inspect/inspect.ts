@@ -54,11 +54,11 @@ async function printInspection(
   filter: string,
   { out, ops = false, messages, diff, json = false, ...options }: InspectCliOptions,
 ): Promise<void> {
-  const asked = path ?? out;
+  const targetPath = path ?? out;
   const wantsOps = ops || filter !== '';
   if (diff !== undefined) return printComparison(openRun(runPathOrLatest(path, out)), openRun(diff), json);
   if (messages !== undefined) return printMessages(openRun(runPathOrLatest(path, out)), messages, json);
-  if (!wantsOps && (path === undefined || isFolderOfRuns(asked))) return printRuns(asked, json);
+  if (!wantsOps && (path === undefined || isFolderOfRuns(targetPath))) return printRuns(targetPath, json);
   const run = openRun(runPathOrLatest(path, out), checkArguments(options));
   return wantsOps ? printOps(run, filter, json) : printRun(run, json);
 }
@@ -70,12 +70,12 @@ function firstPane(
   host: PaneHost,
 ): Pane {
   if (diff !== undefined) return new ComparePane(openRun(runPathOrLatest(path, out)), openRun(diff), host);
-  const asked = filter === '' ? (path ?? out) : runPathOrLatest(path, out);
+  const targetPath = filter === '' ? (path ?? out) : runPathOrLatest(path, out);
   // With no argument, show the run list even if it is empty. An explicit path must exist.
-  if (!isFolderOfRuns(asked) && (path !== undefined || filter !== ''))
-    return new RunPane(openRun(asked, checkArguments(options)), host, filter);
-  return new RunsPane(asked, findRuns(asked), host, {
-    open: (run) => host.open(new RunPane(openRun(run), host)),
+  if (!isFolderOfRuns(targetPath) && (path !== undefined || filter !== ''))
+    return new RunPane(openRun(targetPath, checkArguments(options)), host, filter);
+  return new RunsPane(targetPath, findRuns(targetPath), host, {
+    openRun: (run) => host.open(new RunPane(openRun(run), host)),
     compare: (one, other) => host.open(new ComparePane(openRun(one), openRun(other), host)),
   });
 }
@@ -87,8 +87,8 @@ function checkArguments({ keys, ...options }: Omit<InspectCliOptions, 'out'>): r
 }
 
 /** Defaults to the latest run. */
-function runPathOrLatest(path: string | undefined, out: string): string {
-  return path ?? join(out, 'latest');
+function runPathOrLatest(path: string | undefined, resultsFolder: string): string {
+  return path ?? join(resultsFolder, 'latest');
 }
 
 function isFolderOfRuns(path: string): boolean {

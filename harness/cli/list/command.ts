@@ -27,8 +27,8 @@ Examples:
   faultline list bugs --system ./system
   faultline list faults --json`,
     )
-    .action(async (what: Kind | undefined, options: ListCliOptions) => {
+    .action(async (kind: Kind | undefined, options: ListCliOptions) => {
       const { list } = await import('./list.ts');
-      process.exitCode = await list(what, options);
+      process.exitCode = await list(kind, options);
     });
 }

@@ -35,9 +35,9 @@ interface ListItem {
 }
 
 export async function list(what: Kind | undefined, options: ListCliOptions): Promise<ExitCode> {
-  const own = options.system === undefined ? undefined : await loadCustomSystem(options.system);
-  if (own === 'none') return EXIT.usage;
-  const all = await catalogue(own);
+  const customSystem = options.system === undefined ? undefined : await loadCustomSystem(options.system);
+  if (customSystem === 'none') return EXIT.usage;
+  const all = await catalogue(customSystem);
   const kinds = what === undefined ? KINDS.filter((kind) => kind !== 'statements') : [what];
   if (options.json) {
     stdout.json(what === undefined ? all : all[what]);
@@ -47,8 +47,8 @@ export async function list(what: Kind | undefined, options: ListCliOptions): Pro
     if (what === undefined) stdout.line(chalk.bold(kind));
     const width = Math.max(0, ...all[kind].map(({ name }) => name.length));
     for (const { name, about, plan } of all[kind]) {
-      const shown = printableLine(plan === undefined ? about : `${about} · ${plan}`);
-      stdout.line(`  ${printableLine(name).padEnd(width)}  ${chalk.dim(shown)}`);
+      const displayText = printableLine(plan === undefined ? about : `${about} · ${plan}`);
+      stdout.line(`  ${printableLine(name).padEnd(width)}  ${chalk.dim(displayText)}`);
     }
   }
   return EXIT.met;
@@ -58,9 +58,9 @@ export async function list(what: Kind | undefined, options: ListCliOptions): Pro
 async function loadCustomSystem(path: string): Promise<SystemTraits | 'none'> {
   try {
     const system = await loadSystem(absoluteSystem(`./${path}`.replace(/^\.\/(?=[./\\])/, ''), '.'));
-    const wrong = systemProblemText(system);
-    if (wrong === undefined) return system;
-    printError(`--system ${path}: ${wrong}`);
+    const problem = systemProblemText(system);
+    if (problem === undefined) return system;
+    printError(`--system ${path}: ${problem}`);
   } catch (error) {
     if (!(error instanceof SetupError)) throw error;
     printError(error.message);
@@ -68,26 +68,29 @@ async function loadCustomSystem(path: string): Promise<SystemTraits | 'none'> {
   return 'none';
 }
 
-async function catalogue(own: SystemTraits | undefined): Promise<Record<Kind, readonly ListItem[]>> {
-  const loaded = own
-    ? [own]
+async function catalogue(customSystem: SystemTraits | undefined): Promise<Record<Kind, readonly ListItem[]>> {
+  const loaded = customSystem
+    ? [customSystem]
     : await Promise.all(Object.values(systems).map(async (load) => (await load()).system));
   const { hosts } = await loadCatalogue();
   return {
     plans: planNames(),
     systems: loaded,
     bugs: loaded.flatMap(({ name, bugs }) =>
-      Object.entries(bugs).map(([bug, about]) => {
+      Object.entries(bugs).map(([bug, description]) => {
         const plan = bugPlan(name, bug);
         return {
           name: bug,
-          about: `${name}: ${about}`,
+          about: `${name}: ${description}`,
           ...(plan !== undefined && { plan: relative(process.cwd(), plan) }),
         };
       }),
     ),
     marks: loaded.flatMap(({ name, marks }) =>
-      Object.entries(marks ?? {}).map(([mark, about]) => ({ name: mark, about: `${name}: ${about}` })),
+      Object.entries(marks ?? {}).map(([mark, description]) => ({
+        name: mark,
+        about: `${name}: ${description}`,
+      })),
     ),
     workloads: Object.values(workloads),
     faults,

@@ -106,7 +106,7 @@ Examples:
   faultline maelstrom serve
   alias maelstrom='faultline maelstrom'        # keeps existing Maelstrom commands working`,
     )
-    .action(async (words: string[], given: GivenOptions, command: Command) => {
+    .action(async (words: string[], given: ParsedOptions, command: Command) => {
       const isGiven = (name: string): boolean => command.getOptionValueSource(name) === 'cli';
       if (words.join(' ') === 'serve' && !isGiven('bin')) {
         const unused = command.options.find(
@@ -126,33 +126,33 @@ Examples:
     });
 }
 
-interface GivenOptions extends MaelstromCliOptions {
+interface ParsedOptions extends MaelstromCliOptions {
   readonly challenge?: string;
   readonly port: number;
 }
 
 /** Returns the options of the challenge, except those given explicitly on the command line. */
-function challengeOptions({ challenge }: GivenOptions, command: Command): Partial<MaelstromCliOptions> {
+function challengeOptions({ challenge }: ParsedOptions, command: Command): Partial<MaelstromCliOptions> {
   if (challenge === undefined) return {};
   const options = Object.entries(CHALLENGES[challenge]!);
   return Object.fromEntries(options.filter(([name]) => command.getOptionValueSource(name) !== 'cli'));
 }
 
-function integerAtLeast(least: number): (text: string) => number {
+function integerAtLeast(minimum: number): (text: string) => number {
   return (text) => {
-    if (/^\d+$/.test(text) && Number(text) >= least) return Number(text);
-    throw new InvalidArgumentError(`expected an integer of at least ${least}`);
+    if (/^\d+$/.test(text) && Number(text) >= minimum) return Number(text);
+    throw new InvalidArgumentError(`expected an integer of at least ${minimum}`);
   };
 }
 
-function notNegative(text: string): number {
+function parseNonNegative(text: string): number {
   const value = Number(text);
   if (text.trim() !== '' && Number.isFinite(value) && value >= 0) return value;
   throw new InvalidArgumentError('expected a non-negative number');
 }
 
 function parsePositive(text: string): number {
-  const value = notNegative(text);
+  const value = parseNonNegative(text);
   if (value > 0) return value;
   throw new InvalidArgumentError('expected a number greater than 0');
 }
@@ -160,7 +160,7 @@ function parsePositive(text: string): number {
 /** Maelstrom's options are bare numbers. A duration with units, such as `1m30s`, is accepted too. */
 function milliseconds(text: string): number {
   const parsed = parseDuration(text);
-  return 'value' in parsed ? parsed.value : notNegative(text);
+  return 'value' in parsed ? parsed.value : parseNonNegative(text);
 }
 
 function seconds(text: string): number {
@@ -170,7 +170,7 @@ function seconds(text: string): number {
 
 function parseAvailability(text: string): number {
   if (text === 'total') return 1;
-  const value = notNegative(text);
+  const value = parseNonNegative(text);
   if (value <= 1) return value;
   throw new InvalidArgumentError('expected total, or a number from 0 to 1');
 }

@@ -99,10 +99,11 @@ const LEVEL_NAMES: { readonly [name: string]: string } = {
 /** Returns the strongest of the listed levels. Invalid input is passed through, so that plan validation reports it. */
 function strongestIsolation(models: string): string {
   const names = models.split(/[\s,]+/).filter((name) => name !== '');
-  const asked = names.map((name) => LEVEL_NAMES[name] ?? name);
-  const levels = LEVELS.filter((level) => asked.includes(level));
-  const [strong, ...more] = strongestLevels(levels);
-  if (strong === undefined || more.length > 0 || levels.length < new Set(asked).size) return asked.join(' ');
+  const requestedLevels = names.map((name) => LEVEL_NAMES[name] ?? name);
+  const levels = LEVELS.filter((level) => requestedLevels.includes(level));
+  const [strong, ...otherLevels] = strongestLevels(levels);
+  if (strong === undefined || otherLevels.length > 0 || levels.length < new Set(requestedLevels).size)
+    return requestedLevels.join(' ');
   return strong;
 }
 
@@ -114,7 +115,7 @@ const FAULTS_BY_NEMESIS: { readonly [name: string]: object } = {
 };
 
 /** Maelstrom's default interval between faults, in seconds. */
-const NEMESIS_INTERVAL = 10;
+const NEMESIS_INTERVAL_SECONDS = 10;
 
 /**
  * Returns the nemesis entries for a fault, which alternates between one interval on and one off. The default interval
@@ -123,11 +124,11 @@ const NEMESIS_INTERVAL = 10;
 function nemesisOf(fault: string, { nemesisInterval, timeLimit }: MaelstromOptions): object[] {
   const entry = FAULTS_BY_NEMESIS[fault];
   if (entry === undefined) return [];
-  const interval = Math.round(1000 * (nemesisInterval ?? Math.min(NEMESIS_INTERVAL, timeLimit / 4)));
+  const interval = Math.round(1000 * (nemesisInterval ?? Math.min(NEMESIS_INTERVAL_SECONDS, timeLimit / 4)));
   return [{ ...entry, after: `${interval}ms`, every: `${2 * interval}ms`, for: `${interval}ms` }];
 }
 
 function parseClientCount(concurrency: string, nodes: number): number {
-  const each = Number.parseInt(concurrency, 10);
-  return concurrency.endsWith('n') ? each * nodes : each;
+  const parsedCount = Number.parseInt(concurrency, 10);
+  return concurrency.endsWith('n') ? parsedCount * nodes : parsedCount;
 }

@@ -158,9 +158,11 @@ describe('a node that speaks the protocol', () => {
       async () => {
         const run = await lockstep('system.command=[./node.mjs, luck]');
         expect(run.exitCode, run.stderr).toBe(1);
-        const again = await startCli('replay');
-        expect(again.stdout, again.stderr).toMatch(/the same [\d,]+ steps .*\nidentical, byte for byte$/);
-        expect(again.exitCode).toBe(0);
+        const replayed = await startCli('replay');
+        expect(replayed.stdout, replayed.stderr).toMatch(
+          /the same [\d,]+ steps .*\nidentical, byte for byte$/,
+        );
+        expect(replayed.exitCode).toBe(0);
       },
     );
 
@@ -179,16 +181,16 @@ describe('a node that speaks the protocol', () => {
         const loaded = loadPlan(file, overrides, await loadCatalogue([file], overrides));
         if (!('plan' in loaded)) throw new Error(JSON.stringify(loaded.problems));
         const { signal } = new AbortController();
-        const out = join(folder, 'results');
+        const resultsFolder = join(folder, 'results');
         await runPlan(loaded.plan, {
-          out,
+          resultsFolder,
           signal,
           avoidsTracer: true,
           onEvent: () => {},
           reproduce: () => [],
         });
-        const again = await startCli('replay');
-        expect(again.stdout, again.stderr).toMatch(expected);
+        const replayed = await startCli('replay');
+        expect(replayed.stdout, replayed.stderr).toMatch(expected);
       },
     );
 

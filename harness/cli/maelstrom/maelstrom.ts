@@ -7,7 +7,7 @@ import { EXIT, type ExitCode } from '../exit-codes.ts';
 import { planOf, type MaelstromOptions } from './maelstrom-plan.ts';
 import { printError, stderr, stdout } from '../output.ts';
 import type { Reporter } from '../options/reporter-option.ts';
-import { runLoaded } from '../run/run.ts';
+import { runLoadedPlans } from '../run/run.ts';
 import type { VerboseOptions } from '../options/verbose-option.ts';
 
 export interface MaelstromCliOptions extends MaelstromOptions, VerboseOptions {
@@ -24,9 +24,9 @@ export interface MaelstromCliOptions extends MaelstromOptions, VerboseOptions {
 }
 
 export async function maelstrom(words: readonly string[], options: MaelstromCliOptions): Promise<ExitCode> {
-  const given = process.argv.slice(2);
-  const end = given.indexOf('--');
-  const escaped = end < 0 ? 0 : given.length - end - 1;
+  const args = process.argv.slice(2);
+  const end = args.indexOf('--');
+  const escaped = end < 0 ? 0 : args.length - end - 1;
   const [verb] = words.slice(0, words.length - escaped);
   if (verb !== undefined && verb !== 'test') {
     printError(`unknown command \`${verb}\`; arguments for the node go after \`test\` or --`);
@@ -47,13 +47,13 @@ export async function maelstrom(words: readonly string[], options: MaelstromCliO
     else stdout.block(stringify(printed, { lineWidth: 0 }));
     return EXIT.met;
   }
-  const { out, json = false, plain = false, reporter, testCount: repeat } = options;
+  const { out, json = false, plain = false, reporter, testCount } = options;
   const sources = { stderr: options.logStderr, send: options.logNetSend, recv: options.logNetRecv };
   const log = (['stderr', 'send', 'recv'] as const).filter((source) => sources[source]);
-  return runLoaded([{ file, plan: result.plan }], {
+  return runLoadedPlans([{ file, plan: result.plan }], {
     out,
     reporter,
-    repeat,
+    repeat: testCount,
     jobs: 1,
     verbose: options.verbose,
     budget: Infinity,
@@ -62,16 +62,16 @@ export async function maelstrom(words: readonly string[], options: MaelstromCliO
     // Neither the dashboard nor the quiet view prints log lines.
     plain: plain || log.length > 0,
     ...(log.length > 0 && { quiet: false }),
-    again: (seed) => `faultline ${withSeed(given, seed).map(shellWord).join(' ')}`,
+    again: (seed) => `faultline ${withSeed(args, seed).map(shellWord).join(' ')}`,
   });
 }
 
 /** Returns the same arguments, changed to run only this seed. */
-function withSeed(given: readonly string[], seed: number): readonly string[] {
-  const end = given.includes('--') ? given.indexOf('--') : given.length;
-  const kept = given.slice(0, end).filter((word, index, words) => {
+function withSeed(args: readonly string[], seed: number): readonly string[] {
+  const end = args.includes('--') ? args.indexOf('--') : args.length;
+  const keptArgs = args.slice(0, end).filter((word, index, words) => {
     const isOption = /^--(seed|test-count)(=|$)/;
     return !isOption.test(word) && !/^--(seed|test-count)$/.test(words[index - 1] ?? '');
   });
-  return [...kept, '--seed', String(seed), ...given.slice(end)];
+  return [...keptArgs, '--seed', String(seed), ...args.slice(end)];
 }

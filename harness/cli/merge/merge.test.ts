@@ -92,16 +92,16 @@ describe('an exploration', () => {
       'junit=j.xml',
     );
     const { exploration, missing } = mergeOutputOf(merged);
-    const alone = await faultline(...EXPLORE_ARGS, '--no-shrink', '--json');
-    const whole = JSON.parse(alone.stdout) as ExplorationReport;
+    const standaloneRun = await faultline(...EXPLORE_ARGS, '--no-shrink', '--json');
+    const unshardedReport = JSON.parse(standaloneRun.stdout) as ExplorationReport;
     expect(missing).toEqual([]);
-    expect(exploration!.tally).toEqual(whole.tally);
-    expect(exploration!.marks).toEqual(whole.marks);
+    expect(exploration!.tally).toEqual(unshardedReport.tally);
+    expect(exploration!.marks).toEqual(unshardedReport.marks);
     const seeds = ({ failures }: ExplorationReport): readonly number[] =>
       failures.flatMap((group) => group.failures.map(({ seed }) => seed)).sort();
-    expect(seeds(exploration!)).toEqual(seeds(whole));
-    expect(whole.tally.invalid).toBeGreaterThan(0);
-    expect([merged.exitCode, alone.exitCode]).toEqual([1, 1]);
+    expect(seeds(exploration!)).toEqual(seeds(unshardedReport));
+    expect(unshardedReport.tally.invalid).toBeGreaterThan(0);
+    expect([merged.exitCode, standaloneRun.exitCode]).toEqual([1, 1]);
     for (const { folder: run } of exploration!.recorded)
       expect(existsSync(join(folder, run, 'history.jsonl'))).toBe(true);
     for (const { plan } of exploration!.failures.flatMap((group) => group.failures))
@@ -125,17 +125,17 @@ describe('an exploration', () => {
 
   test('merging shards keeps the best advice on reaching a coverage mark, and gives it only if no shard reached the mark', async () => {
     const report = mergeOutputOf(await faultline('merge', 'e1', 'e2', '--json')).exploration!;
-    const shard = (reached: number, reach: readonly MarkSearchResult[]): ExplorationReport => ({
+    const shard = (reached: number, markSearchResults: readonly MarkSearchResult[]): ExplorationReport => ({
       ...report,
       marks: [
         { mark: 'rare', hits: reached, seeds: reached },
         { mark: 'never', hits: 0, seeds: 0 },
       ],
-      reach,
+      reach: markSearchResults,
     });
-    const way = { mark: 'never', by: '--set x=1', seeds: 2, tried: 6 };
+    const markSearch = { mark: 'never', by: '--set x=1', seeds: 2, tried: 6 };
     const noWay = ['rare', 'never'].map((mark) => ({ mark, seeds: 0, tried: 0 }));
-    expect(mergedReport([shard(0, noWay), shard(1, [way])]).reach).toEqual([way]);
+    expect(mergedReport([shard(0, noWay), shard(1, [markSearch])]).reach).toEqual([markSearch]);
   });
 
   test("a merge keeps a failure's example seed first in its list, even if another shard has a lower seed", async () => {
@@ -168,7 +168,7 @@ describe('runs', () => {
     );
   });
 
-  test('a shard of another campaign is reported with the difference', async () => {
+  test('merge rejects a shard of another campaign, and names the setting that differs', async () => {
     await faultline(...RUN_ARGS, '--seed', '6', '--shard', '1/2', '--out', 'other');
     const merged = await faultline('merge', 'other', 'r2');
     expect(merged.exitCode).toBe(2);
@@ -177,10 +177,13 @@ describe('runs', () => {
 
   test('merge rejects a duplicate shard, an empty list and a missing folder', async () => {
     cpSync(join(folder, 'r1'), join(folder, 'copy'), { recursive: true });
-    const twice = await faultline('merge', 'r1', 'copy', 'r2');
-    expect([twice.exitCode, twice.stderr]).toEqual([254, expect.stringMatching(/shard 1\/2 is given twice/)]);
-    const none = await faultline('merge', 'r1/small');
-    expect([none.exitCode, none.stderr]).toEqual([254, expect.stringMatching(/no shard in/)]);
+    const duplicateMerge = await faultline('merge', 'r1', 'copy', 'r2');
+    expect([duplicateMerge.exitCode, duplicateMerge.stderr]).toEqual([
+      254,
+      expect.stringMatching(/shard 1\/2 is given twice/),
+    ]);
+    const emptyResult = await faultline('merge', 'r1/small');
+    expect([emptyResult.exitCode, emptyResult.stderr]).toEqual([254, expect.stringMatching(/no shard in/)]);
     expect((await faultline('merge', 'nowhere')).exitCode).toBe(254);
   });
 

@@ -19,7 +19,7 @@ import { safeCommands, followUpCommands } from '../../store/follow-up-commands.t
 import { shrunkRunsOf } from '../../store/shrunk-runs.ts';
 import { plural } from '../../words/text.ts';
 import { EXIT, worstExit, type ExitCode } from '../exit-codes.ts';
-import { exploreExit } from '../explore/explore-exit.ts';
+import { exploreExitCode } from '../explore/explore-exit.ts';
 import { explorationLines } from '../explore/explore-lines.ts';
 import { humanOutput, printError, stdout } from '../output.ts';
 import type { Reporter } from '../options/reporter-option.ts';
@@ -79,16 +79,16 @@ export function merge(folders: readonly string[], options: MergeCliOptions): Exi
     printError('--trend: these shards come from "run", which records no coverage; remove --trend');
     return EXIT.usage;
   }
-  const out = humanOutput(options.json);
+  const output = humanOutput(options.json);
   for (const { folder, shards } of found)
-    if (shards.length === 0) out.line(chalk.yellow(`${folder} has no shard: its job did not finish`));
+    if (shards.length === 0) output.line(chalk.yellow(`${folder} has no shard: its job did not finish`));
   const wholes = merging.campaigns.map((campaign) => {
-    const whole =
+    const campaignResult =
       campaign.campaign.command === 'run'
         ? mergedRuns(campaign, options)
         : mergedExploration(campaign, options);
-    out.lines([mergeHeadline(campaign), ...whole.lines, ...missingShardLines(campaign), '']);
-    return { ...campaign, ...whole };
+    output.lines([mergeHeadline(campaign), ...campaignResult.lines, ...missingShardLines(campaign), '']);
+    return { ...campaign, ...campaignResult };
   });
   if (options.json)
     stdout.json(
@@ -103,12 +103,12 @@ export function merge(folders: readonly string[], options: MergeCliOptions): Exi
   const started = wholes.flatMap(({ records }) => records.map(({ record }) => record.started)).sort()[0]!;
   report(
     options.reporter,
-    wholes.flatMap((whole) => [
-      ...whole.cases,
-      ...whole.missing.map((shard) => runCase(missingRun(shard, whole))),
+    wholes.flatMap((campaignResult) => [
+      ...campaignResult.cases,
+      ...campaignResult.missing.map((shard) => runCase(missingRun(shard, campaignResult))),
     ]),
     new Date(started),
-    out,
+    output,
   );
   return worstExit(wholes.map(({ exit }) => exit));
 }
@@ -122,18 +122,21 @@ function missingShardLines({
   campaign: { of },
   missing,
   records,
-  differenceFromLargest: differs,
+  differenceFromLargest,
 }: MergedCampaign): readonly string[] {
   const interrupted = records.filter(({ record }) => record.interrupted).map(({ record }) => record.shard);
-  const named = (shards: readonly number[]): string => shards.map((shard) => `${shard}/${of}`).join(', ');
+  const formatShards = (shards: readonly number[]): string =>
+    shards.map((shard) => `${shard}/${of}`).join(', ');
   return [
-    ...(interrupted.length > 0 ? [chalk.red(`✗ interrupted: ${named(interrupted)}`)] : []),
-    ...(missing.length > 0 ? [chalk.red(`✗ missing: ${named(missing)}; their results are unknown`)] : []),
-    ...(differs === undefined
+    ...(interrupted.length > 0 ? [chalk.red(`✗ interrupted: ${formatShards(interrupted)}`)] : []),
+    ...(missing.length > 0
+      ? [chalk.red(`✗ missing: ${formatShards(missing)}; their results are unknown`)]
+      : []),
+    ...(differenceFromLargest === undefined
       ? []
       : [
           chalk.red(
-            `✗ ${records.map(({ file }) => file).join(', ')}: from a different campaign than the others: ${differs}`,
+            `✗ ${records.map(({ file }) => file).join(', ')}: from a different campaign than the others: ${differenceFromLargest}`,
           ),
         ]),
   ];
@@ -141,8 +144,8 @@ function missingShardLines({
 
 type ResultWithLines = CampaignResult & { readonly lines: readonly string[] };
 
-function mergedRuns(merged: MergedCampaign, { out, verbose }: MergeCliOptions): ResultWithLines {
-  const runs = merged.records
+function mergedRuns(mergedCampaign: MergedCampaign, { out, verbose }: MergeCliOptions): ResultWithLines {
+  const runs = mergedCampaign.records
     .flatMap((found) => (found.record.runs ?? []).map((run) => copyShardRun(run, found, out)))
     .sort((a, b) => a.round - b.round);
   const outcomes = runs.map((run) => ({ ...run, exit: EXIT_BY_STATUS[runStatusOf(run)] }));
@@ -155,7 +158,7 @@ function mergedRuns(merged: MergedCampaign, { out, verbose }: MergeCliOptions): 
     cases: runs.map(runCase),
     exploration: undefined,
     lines,
-    exit: exitWithMissingShards(worstExit(outcomes.map(({ exit }) => exit)), merged),
+    exit: exitWithMissingShards(worstExit(outcomes.map(({ exit }) => exit)), mergedCampaign),
   };
 }
 
@@ -169,44 +172,47 @@ const EXIT_BY_STATUS: { readonly [standing in RunStatus]: ExitCode } = {
   failed: EXIT.harness,
 };
 
-/** Copies a shard's run folder to `out` and updates the run's path and reproduction commands. */
+/** Copies a shard's run folder to `resultsFolder` and updates the run's path and reproduction commands. */
 function copyShardRun(
   run: NonNullable<FoundRecord['record']['runs']>[number],
   from: FoundRecord,
-  out: string,
+  resultsFolder: string,
 ): ReportedRun {
   const { folder, verdict, failure } = run;
-  const here = folder === undefined ? undefined : copyShardFile(out, folder, from);
+  const localFolder = folder === undefined ? undefined : copyShardFile(resultsFolder, folder, from);
   const commands = (written: readonly string[]): readonly string[] =>
-    here !== undefined && existsSync(here)
-      ? followUpCommands(new RunFolder(here), written)
+    localFolder !== undefined && existsSync(localFolder)
+      ? followUpCommands(new RunFolder(localFolder), written)
       : safeCommands(written);
-  const again = verdict && { ...verdict, reproduce: [...commands(verdict.reproduce)] };
-  return { ...run, folder: here, verdict: again, failure };
+  const relocatedVerdict = verdict && { ...verdict, reproduce: [...commands(verdict.reproduce)] };
+  return { ...run, folder: localFolder, verdict: relocatedVerdict, failure };
 }
 
-/** Copies a file or folder of a shard into `out`, if the shard uploaded it, and returns its path. */
-function copyShardFile(out: string, path: string, found: FoundRecord): string {
-  const { out: from } = found;
-  const [source, target] = [resolve(from, path), resolve(out, path)];
-  // A shard record is untrusted input: copy nothing from outside the shard's folder, and nothing to outside `out`.
+/** Copies a file or folder of a shard into `resultsFolder`, if the shard uploaded it, and returns its path. */
+function copyShardFile(resultsFolder: string, path: string, foundRecord: FoundRecord): string {
+  const { out: from } = foundRecord;
+  const [source, target] = [resolve(from, path), resolve(resultsFolder, path)];
+  // A shard record is untrusted input: copy nothing from outside the shard's folder, and nothing to outside `resultsFolder`.
   const isCopied =
-    existsSync(source) && isInside(realpathSync(from), realpathSync(source)) && isInside(out, target);
+    existsSync(source) &&
+    isInside(realpathSync(from), realpathSync(source)) &&
+    isInside(resultsFolder, target);
   if (!isCopied) return relative(process.cwd(), source);
   if (lstatSync(target, { throwIfNoEntry: false }) === undefined) {
     makeFolder(join(target, '..'));
     const filter = (file: string): boolean => lstatSync(file).isFile() || lstatSync(file).isDirectory();
     cpSync(realpathSync(source), target, { recursive: true, filter });
-    for (const shrunk of shrunkRunsOf(source)) copyShardFile(out, relative(from, shrunk), found);
+    for (const shrunk of shrunkRunsOf(source))
+      copyShardFile(resultsFolder, relative(from, shrunk), foundRecord);
   }
   return relative(process.cwd(), target);
 }
 
 function mergedExploration(
-  merged: MergedCampaign,
+  mergedCampaign: MergedCampaign,
   { out, trend, verbose }: MergeCliOptions,
 ): ResultWithLines {
-  const reports = merged.records.flatMap((found) => {
+  const reports = mergedCampaign.records.flatMap((found) => {
     const { exploration } = found.record;
     return exploration === undefined
       ? []
@@ -217,14 +223,17 @@ function mergedExploration(
   const shards = reports.flatMap(({ code }) => code ?? []);
   const code = saveMergedCode(shards, () => relative(process.cwd(), folder.ensureCreated()));
   const exploration = { ...mergedReport(reports), code };
-  const missingShards = merged.missing.map((shard) => `${shard}/${merged.campaign.of}`);
+  const missingShards = mergedCampaign.missing.map((shard) => `${shard}/${mergedCampaign.campaign.of}`);
   folder.saveReport({ ...exploration, ...(missingShards.length > 0 && { missingShards }) });
-  const { started } = merged.records[0]!.record;
+  const { started } = mergedCampaign.records[0]!.record;
   const lines = [
     ...explorationLines(exploration, relative(process.cwd(), folder.path!), { verbose }),
-    ...recordTrend(trend, exploration, { started: new Date(started), isWhole: isComplete(merged) }),
+    ...recordTrend(trend, exploration, {
+      startedAt: new Date(started),
+      isComplete: isComplete(mergedCampaign),
+    }),
   ];
-  const exit = exitWithMissingShards(exploreExit({ ...exploration, interrupted: false }), merged);
+  const exit = exitWithMissingShards(exploreExitCode({ ...exploration, interrupted: false }), mergedCampaign);
   return {
     runs: [],
     cases: campaignCases(exploration, relative(process.cwd(), folder.path!)),
@@ -235,9 +244,11 @@ function mergedExploration(
 }
 
 /** Downgrades the result to unknown if a shard is missing or interrupted. Violations and internal errors are kept. */
-function exitWithMissingShards(exit: ExitCode, merged: MergedCampaign): ExitCode {
-  if (isComplete(merged) || exit === EXIT.harness) return exit;
-  const expectsViolation = merged.records.some(({ record }) => record.exploration?.expect === 'invalid');
+function exitWithMissingShards(exit: ExitCode, mergedCampaign: MergedCampaign): ExitCode {
+  if (isComplete(mergedCampaign) || exit === EXIT.harness) return exit;
+  const expectsViolation = mergedCampaign.records.some(
+    ({ record }) => record.exploration?.expect === 'invalid',
+  );
   // Do not report an expected violation as missed: the missing shard might have found it.
   return exit === EXIT.violated && !expectsViolation ? exit : EXIT.unknown;
 }

@@ -2,16 +2,19 @@
 import { InvalidArgumentError, Option } from 'commander';
 
 export function holdsInOption(): Option {
-  const about =
+  const description =
     'hold threads only in these executables, libraries or functions; separated by commas, * is any text';
-  return new Option('--holds-in <names>', about).argParser((text, earlier: readonly string[] | undefined) => {
-    const patterns = text.split(',').map((pattern) => pattern.trim());
-    if (patterns.includes('')) throw new InvalidArgumentError("expected names such as libsqlite3 or 'wal.*'");
-    return [...(earlier ?? []), ...patterns];
-  });
+  return new Option('--holds-in <names>', description).argParser(
+    (text, earlier: readonly string[] | undefined) => {
+      const patterns = text.split(',').map((pattern) => pattern.trim());
+      if (patterns.includes(''))
+        throw new InvalidArgumentError("expected names such as libsqlite3 or 'wal.*'");
+      return [...(earlier ?? []), ...patterns];
+    },
+  );
 }
 
 export function holdsFromOption(): Option {
-  const about = 'repeat the holds in this holds.json instead of drawing them';
-  return new Option('--holds-from <file>', about);
+  const description = 'repeat the holds in this holds.json instead of drawing them';
+  return new Option('--holds-from <file>', description);
 }

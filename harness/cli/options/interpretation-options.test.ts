@@ -23,12 +23,12 @@ test('every option that affects how a history is read is repeated in the suggest
   const command = withInterpretationOptions(new Command(), interpretationNames).parse(typed, {
     from: 'user',
   });
-  const again = withInterpretationOptions(new Command(), interpretationNames).parse(
+  const reparsed = withInterpretationOptions(new Command(), interpretationNames).parse(
     [...toCheckArguments(command.opts())],
     {
       from: 'user',
     },
   );
   expect(command.opts()).toMatchObject({ model: 'set', init: { x: 'a b' }, failedCas: 'dropped' });
-  expect(again.opts()).toEqual(command.opts());
+  expect(reparsed.opts()).toEqual(command.opts());
 });

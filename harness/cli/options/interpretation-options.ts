@@ -19,7 +19,7 @@ export interface InterpretationNames {
 /** Converts the options back to command-line arguments for `check`. */
 export function toCheckArguments(userOptions: UserOptions): readonly string[] {
   const { init, map, ...words } = userOptions;
-  const named: { readonly [option: string]: string | undefined } = {
+  const valuesByOption: { readonly [option: string]: string | undefined } = {
     '--checker': words.checker,
     '--model': words.model,
     '--workload': words.workload,
@@ -28,9 +28,11 @@ export function toCheckArguments(userOptions: UserOptions): readonly string[] {
     '--nil-reads': words.nilReads,
     '--failed-cas': words.failedCas,
     '--level': words.level,
-    '--map': map && [...map].map(([theirs, ours]) => `${ours}=${theirs}`).join(','),
+    '--map': map && [...map].map(([userName, canonicalName]) => `${canonicalName}=${userName}`).join(','),
   };
-  return Object.entries(named).flatMap(([option, value]) => (value === undefined ? [] : [option, value]));
+  return Object.entries(valuesByOption).flatMap(([option, value]) =>
+    value === undefined ? [] : [option, value],
+  );
 }
 
 /** Adds the options to `command`. `keys` renames `--key` for commands that use that flag for something else. */
@@ -102,12 +104,12 @@ function toJson(text: string): Json {
 function toNames(text: string, before: FunctionNames = new Map()): FunctionNames {
   const names = new Map(before);
   for (const pair of text.split(',')) {
-    const [, ours, theirs] = /^\s*([^=\s]+)\s*=\s*:?(\S(?:.*\S)?)\s*$/.exec(pair) ?? [];
-    if (ours === undefined || theirs === undefined)
+    const [, canonicalName, userName] = /^\s*([^=\s]+)\s*=\s*:?(\S(?:.*\S)?)\s*$/.exec(pair) ?? [];
+    if (canonicalName === undefined || userName === undefined)
       throw new InvalidArgumentError(
         'expected MODEL_NAME=HISTORY_NAME pairs, such as add=broadcast,read=look',
       );
-    names.set(theirs, ours);
+    names.set(userName, canonicalName);
   }
   return names;
 }

@@ -39,8 +39,8 @@ export function addOverridesExceptHost(command: Command, seed: string): Command 
 }
 
 export function setOption(): Option {
-  const about = 'override a plan field, such as workload.rate=100/s; can be repeated';
-  return new Option('--set <path=value>', about).argParser(collectAssignment);
+  const description = 'override a plan field, such as workload.rate=100/s; can be repeated';
+  return new Option('--set <path=value>', description).argParser(collectAssignment);
 }
 
 export function binOption(): Option {
@@ -63,12 +63,12 @@ export function overridesOf({ set, seed, time, host, bin, cpus, holds, holdsIn }
   host?: string;
   bin?: string;
 } {
-  const held = holdsIn === undefined || holds === false ? holds : { in: holdsIn };
+  const holdSetting = holdsIn === undefined || holds === false ? holds : { in: holdsIn };
   return {
     set: [
       ...(set ?? []),
       ...(cpus === undefined ? [] : [`cpus=${cpus}`]),
-      ...(held === undefined ? [] : [`holds=${JSON.stringify(held)}`]),
+      ...(holdSetting === undefined ? [] : [`holds=${JSON.stringify(holdSetting)}`]),
     ],
     ...(seed !== undefined && { seed }),
     ...(time !== undefined && { time }),

@@ -3,8 +3,8 @@ import { InvalidArgumentError, Option } from 'commander';
 
 export type Reporter = { readonly kind: 'junit'; readonly file: string } | { readonly kind: 'github' };
 
-export function reporterOption(about: string): Option {
-  return new Option('--reporter <name>', `${about}; can be repeated`)
+export function reporterOption(description: string): Option {
+  return new Option('--reporter <name>', `${description}; can be repeated`)
     .argParser(collectReporter)
     .default([], 'none');
 }

@@ -22,10 +22,10 @@ function toShard(text: string): Shard {
  * Shards are disjoint only if they start from the same seed. Prints an error and returns false if a plan has no seed.
  */
 export function checkSharedSeed(plans: readonly LoadedPlan[], shard: Shard | undefined): boolean {
-  const drawn = plans.find(({ isSeedDrawn }) => isSeedDrawn);
-  if (shard === undefined || drawn === undefined) return true;
+  const planWithDrawnSeed = plans.find(({ isSeedDrawn }) => isSeedDrawn);
+  if (shard === undefined || planWithDrawnSeed === undefined) return true;
   printError(
-    `--shard ${shardName(shard)}: ${drawn.file} has no seed, so each shard would pick a different one; give all of them the same --seed, such as the pipeline number`,
+    `--shard ${shardName(shard)}: ${planWithDrawnSeed.file} has no seed, so each shard would pick a different one; give all of them the same --seed, such as the pipeline number`,
   );
   return false;
 }

@@ -25,8 +25,8 @@ Examples:
   faultline repeat plans/raft-kv.yaml
   faultline repeat my-plan.yaml --times 5 --seed 7`,
     )
-    .action(async (asked: string | undefined, options: RepeatOptions) => {
+    .action(async (planArgument: string | undefined, options: RepeatOptions) => {
       const { repeat } = await import('./repeat.ts');
-      process.exitCode = await repeat(asked, options);
+      process.exitCode = await repeat(planArgument, options);
     });
 }

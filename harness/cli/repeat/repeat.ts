@@ -39,13 +39,13 @@ interface RepeatedRun {
 
 const CLI_PATH = fileURLToPath(builtModule(import.meta.url, '../main'));
 
-export async function repeat(asked: string | undefined, options: RepeatOptions): Promise<ExitCode> {
+export async function repeat(planArgument: string | undefined, options: RepeatOptions): Promise<ExitCode> {
   const times = Number(options.times);
   if (!Number.isInteger(times) || times < 2 || times > 1000) {
     printError(`--times ${options.times}: expected an integer from 2 to 1000`);
     return EXIT.usage;
   }
-  const file = fileOfPlan(asked);
+  const file = fileOfPlan(planArgument);
   const overrides = overridesOf(options);
   const hosted = file && (await loadOnBestHost(file, overrides));
   const loaded = hosted && (await withLockstepMessages(hosted, overrides));
@@ -67,20 +67,20 @@ export async function repeat(asked: string | undefined, options: RepeatOptions):
     writeFileSync(planFile, stringifyPlan(plan));
     const runs: RepeatedRun[] = [];
     for (let n = 0; n < times; n++) {
-      const out = join(scratch, String(n));
-      const args = ['run', planFile, ...(isSimulator(plan.host) ? ['--trace'] : []), '--out', out];
-      const ran = await execa(process.execPath, [CLI_PATH, ...args], {
+      const resultsFolder = join(scratch, String(n));
+      const args = ['run', planFile, ...(isSimulator(plan.host) ? ['--trace'] : []), '--out', resultsFolder];
+      const commandResult = await execa(process.execPath, [CLI_PATH, ...args], {
         reject: false,
         all: true,
         cancelSignal: interrupt.signal,
       });
       if (interrupt.signal.aborted) return EXIT.interrupted;
-      const code = ran.exitCode ?? EXIT.harness;
+      const code = commandResult.exitCode ?? EXIT.harness;
       if (code === EXIT.usage || code === EXIT.harness || code === EXIT.interrupted) {
-        stderr.block(ran.stderr || ran.all);
+        stderr.block(commandResult.stderr || commandResult.all);
         return code;
       }
-      const folder = new RunFolder(realpathSync(join(out, 'latest')));
+      const folder = new RunFolder(realpathSync(join(resultsFolder, 'latest')));
       const hash = createHash('sha256');
       let bytes = 0;
       for (const chunk of readRunChunksSync(folder.history)) {
@@ -93,14 +93,14 @@ export async function repeat(asked: string | undefined, options: RepeatOptions):
     }
     const [first, ...others] = runs as [RepeatedRun, ...RepeatedRun[]];
     const other = others.find(({ sha256 }) => sha256 !== first.sha256);
-    const where =
+    const divergence =
       other &&
       ((existsSync(first.trace) ? await firstDivergence(first.trace, other.trace) : undefined) ??
         (await firstDivergence(first.history, other.history)));
     const schedule = others
       .map(({ folder }) => compareRuns(first.folder, folder))
-      .find((each) => each?.isExact === false);
-    printComparison(first, times, { where, schedule }, options.json === true);
+      .find((comparison) => comparison?.isExact === false);
+    printComparison(first, times, { divergence, schedule }, options.json === true);
     return other === undefined && schedule === undefined ? EXIT.met : EXIT.violated;
   } finally {
     interrupt.dispose();
@@ -109,7 +109,7 @@ export async function repeat(asked: string | undefined, options: RepeatOptions):
 }
 
 interface RunDifferences {
-  readonly where: Divergence | undefined;
+  readonly divergence: Divergence | undefined;
   /** Set if runs under the tracer differ in their schedules or in the bytes written. */
   readonly schedule: Comparison | undefined;
 }
@@ -117,16 +117,16 @@ interface RunDifferences {
 function printComparison(
   first: RepeatedRun,
   times: number,
-  { where, schedule }: RunDifferences,
+  { divergence, schedule }: RunDifferences,
   json: boolean,
 ): void {
-  const identical = where === undefined && schedule === undefined;
+  const identical = divergence === undefined && schedule === undefined;
   if (json) {
     stdout.json({
       identical,
       times,
       sha256: first.sha256,
-      divergence: where ?? null,
+      divergence: divergence ?? null,
       ...(schedule && { schedule }),
     });
     return;
@@ -138,13 +138,13 @@ function printComparison(
     return;
   }
   if (schedule !== undefined) stdout.lines(comparisonLines(schedule, 'the first run'));
-  if (where !== undefined) stdout.lines(divergenceLines(where));
+  if (divergence !== undefined) stdout.lines(divergenceLines(divergence));
 }
 
 function divergenceLines({ line, first, second, before }: Divergence): readonly string[] {
   return [
     `${chalk.red('✗')} the runs differ from line ${count(line)} of their traces on:`,
-    ...before.map((same) => chalk.dim(`    ${same}`)),
+    ...before.map((commonLine) => chalk.dim(`    ${commonLine}`)),
     `  ${chalk.red('1')} ${first ?? '(had ended)'}`,
     `  ${chalk.red('2')} ${second ?? '(had ended)'}`,
   ];

@@ -18,36 +18,42 @@ export interface ReplayComparison {
 }
 
 export function comparisonOf(
-  changed: readonly ChangedInput[],
+  changedInputs: readonly ChangedInput[],
   [finding]: readonly Finding[],
   outcomeOf: (finding: Finding) => Observation['outcome'],
 ): ReplayComparison {
   return {
-    changed,
+    changed: changedInputs,
     finding: finding ? { signature: signatureOf(finding), outcome: outcomeOf(finding) } : null,
   };
 }
 
-export function changedLines(changed: readonly ChangedInput[]): readonly string[] {
-  if (changed.length === 0) return [];
-  const lines = changed.slice(0, MAX_SHOWN_CHANGES).map(({ path, kind, recorded, now }) => {
-    const shown = isWithin(path, process.cwd()) ? relative(process.cwd(), path) : path;
-    return printableLine(`  ${kind} ${shown}: sha256 ${recorded.slice(0, 12)}, now ${now.slice(0, 12)}`);
+export function changedInputLines(changedInputs: readonly ChangedInput[]): readonly string[] {
+  if (changedInputs.length === 0) return [];
+  const lines = changedInputs.slice(0, MAX_SHOWN_CHANGES).map(({ path, kind, recorded, now }) => {
+    const displayPath = isWithin(path, process.cwd()) ? relative(process.cwd(), path) : path;
+    return printableLine(
+      `  ${kind} ${displayPath}: sha256 ${recorded.slice(0, 12)}, now ${now.slice(0, 12)}`,
+    );
   });
-  const more =
-    changed.length > MAX_SHOWN_CHANGES ? [`  and ${count(changed.length - MAX_SHOWN_CHANGES)} more`] : [];
-  return ['These inputs have changed since the recording:', ...lines, ...more];
+  const omissionLines =
+    changedInputs.length > MAX_SHOWN_CHANGES
+      ? [`  and ${count(changedInputs.length - MAX_SHOWN_CHANGES)} more`]
+      : [];
+  return ['These inputs have changed since the recording:', ...lines, ...omissionLines];
 }
 
-/** For a replay that is not identical. `known` are the changes that were shown before it. */
+/** For a replay that is not identical. `changedInputs` are the changes that were shown before it. */
 export function comparisonResultLines(
   { changed, finding }: ReplayComparison,
-  known: readonly ChangedInput[],
+  changedInputs: readonly ChangedInput[],
   command: readonly string[],
 ): readonly string[] {
-  const further = changedLines(changed.filter(({ path }) => !known.some((input) => input.path === path)));
+  const furtherLines = changedInputLines(
+    changed.filter(({ path }) => !changedInputs.some((input) => input.path === path)),
+  );
   const cause = changed.length === 0 ? [] : ['The program has changed, so this is not the recorded run.'];
-  if (finding === null) return [...further, ...cause];
+  if (finding === null) return [...furtherLines, ...cause];
   const signature = printableLine(finding.signature);
   const nearby = `faultline replay ${command.map(shellWord).join(' ')} --nearby ${SUGGESTED_RUNS}`;
   const outcome = {
@@ -61,5 +67,5 @@ export function comparisonResultLines(
       `To try nearby seeds: ${nearby}`,
     ],
   }[finding.outcome];
-  return [...further, ...cause, ...outcome];
+  return [...furtherLines, ...cause, ...outcome];
 }

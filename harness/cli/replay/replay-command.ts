@@ -15,8 +15,8 @@ import { EXIT, type ExitCode } from '../exit-codes.ts';
 import { humanOutput, stdout } from '../output.ts';
 import { comparisonLines } from '../shared/comparison-lines.ts';
 import type { OpenedCommand } from '../shared/recording.ts';
-import { comparisonResultLines, comparisonOf, changedLines } from './change-lines.ts';
-import type { ExactOptions } from './replay-exact.ts';
+import { comparisonResultLines, comparisonOf, changedInputLines } from './change-lines.ts';
+import type { ExactReplayOptions } from './replay-exact.ts';
 
 export interface SeedRerun {
   readonly recording: string;
@@ -29,7 +29,7 @@ export interface SeedRerun {
 /** Runs a recorded seed, and keeps its folder among the results of the command. */
 export async function rerunSeed(
   { recording, command, usesOwnVariables, suffix }: SeedRerun,
-  { out, signal }: Pick<ExactOptions, 'out' | 'signal'>,
+  { out, signal }: Pick<ExactReplayOptions, 'out' | 'signal'>,
 ): Promise<TracedRun> {
   const { argv, cwd, seed, settings } = command;
   const parent = commandFolder(argv, out);
@@ -47,17 +47,20 @@ export async function rerunSeed(
     .finally(runs.close);
 }
 
-export async function replaySeed(opened: OpenedCommand, options: ExactOptions): Promise<ExitCode> {
-  const { folder: recording, command, findings } = opened;
+export async function replaySeed(
+  openedCommand: OpenedCommand,
+  options: ExactReplayOptions,
+): Promise<ExitCode> {
+  const { folder: recording, command, findings } = openedCommand;
   const { write, json } = options;
   write(`replaying seed ${command.seed} of: ${command.argv.map(shellWord).join(' ')}`);
-  const known = inputsChangedOnDisk(recording);
-  changedLines(known).forEach((line) => write(line));
+  const knownChanges = inputsChangedOnDisk(recording);
+  changedInputLines(knownChanges).forEach((line) => write(line));
   const rerun = (usesOwnVariables: boolean): Promise<TracedRun> =>
     rerunSeed({ recording, command, usesOwnVariables, suffix: 'replay' }, options);
-  let run = await rerun(known.length > 0);
+  let run = await rerun(knownChanges.length > 0);
   if (
-    known.length === 0 &&
+    knownChanges.length === 0 &&
     compareRuns(recording, run.folder)?.isExact !== true &&
     usesPlaceholderValues(recording)
   )
@@ -79,7 +82,7 @@ export async function replaySeed(opened: OpenedCommand, options: ExactOptions): 
     ...(identical || changed.length === 0 ? comparisonLines(schedule, 'the recording') : []),
     ...(identical
       ? ['identical, byte for byte']
-      : comparisonResultLines(aftermath, known, options.replayArguments)),
+      : comparisonResultLines(aftermath, knownChanges, options.replayArguments)),
   ];
   lines.forEach((line) => write(line));
   return identical ? EXIT.met : EXIT.unknown;

@@ -18,13 +18,18 @@ import { withFolderTracking } from '../failure.ts';
 import { comparisonLines } from '../shared/comparison-lines.ts';
 import { plainPrinter } from '../shared/plain.ts';
 import type { OpenedPlan } from '../shared/recording.ts';
-import { comparisonResultLines, comparisonOf, changedLines, type ReplayComparison } from './change-lines.ts';
+import {
+  comparisonResultLines,
+  comparisonOf,
+  changedInputLines,
+  type ReplayComparison,
+} from './change-lines.ts';
 import { shellWord } from '../../words/shell-words.ts';
 import { elideMiddle } from '../../words/text.ts';
 import { stdout } from '../output.ts';
 import type { VerboseOptions } from '../options/verbose-option.ts';
 
-export interface ExactOptions extends VerboseOptions {
+export interface ExactReplayOptions extends VerboseOptions {
   readonly out: string;
   readonly json: boolean;
   readonly signal: AbortSignal;
@@ -61,10 +66,10 @@ export function planComparison(
 async function replayAndCompare(
   { run, plan }: OpenedPlan,
   usesOwnVariables: boolean,
-  options: ExactOptions,
+  options: ExactReplayOptions,
 ): Promise<ReplayOutcome> {
   const { folder, verdict } = await runPlan(plan, {
-    out: options.out,
+    resultsFolder: options.out,
     signal: options.signal,
     recording: run.path,
     usesOwnVariables,
@@ -79,35 +84,38 @@ async function replayAndCompare(
 }
 
 /** Stand-ins for variables keep a run exact, unless a program reads one. It then needs this machine's values. */
-async function retryWithoutPlaceholders(opened: OpenedPlan, options: ExactOptions): Promise<ReplayOutcome> {
-  const first = await replayAndCompare(opened, false, options).catch((error: unknown) => {
+async function retryWithoutPlaceholders(
+  openedPlan: OpenedPlan,
+  options: ExactReplayOptions,
+): Promise<ReplayOutcome> {
+  const first = await replayAndCompare(openedPlan, false, options).catch((error: unknown) => {
     if (!(error instanceof Error) || error.name !== 'SetupError') throw error;
   });
   if (first && (first.identical || options.signal.aborted)) return first;
   options.write(
     "not identical with stand-ins for the variables that differ here; trying this machine's values",
   );
-  return replayAndCompare(opened, true, options);
+  return replayAndCompare(openedPlan, true, options);
 }
 
-export async function replayExactly(opened: OpenedPlan, options: ExactOptions): Promise<ExitCode> {
+export async function replayExactly(openedPlan: OpenedPlan, options: ExactReplayOptions): Promise<ExitCode> {
   const { signal, json, write } = options;
-  const known = inputsChangedOnDisk(opened.run.path);
-  for (const line of changedLines(known)) write(line);
-  const result = await (known.length === 0 && usesPlaceholderValues(opened.run.path)
-    ? retryWithoutPlaceholders(opened, options)
-    : replayAndCompare(opened, true, options));
+  const knownChanges = inputsChangedOnDisk(openedPlan.run.path);
+  for (const line of changedInputLines(knownChanges)) write(line);
+  const result = await (knownChanges.length === 0 && usesPlaceholderValues(openedPlan.run.path)
+    ? retryWithoutPlaceholders(openedPlan, options)
+    : replayAndCompare(openedPlan, true, options));
   if (signal.aborted) return EXIT.interrupted;
   const { folder, verdict, difference, schedule, isPartial, identical } = result;
-  const aftermath = planComparison(opened, result);
-  const [made, now] = [opened.verdict?.environment['faultline'], packageVersion()];
+  const aftermath = planComparison(openedPlan, result);
+  const [recordedVersion, now] = [openedPlan.verdict?.environment['faultline'], packageVersion()];
   if (json)
     stdout.json({
       folder,
       identical,
       difference,
       ...(schedule && { schedule }),
-      madeBy: made,
+      madeBy: recordedVersion,
       ...aftermath,
       verdict,
     });
@@ -119,15 +127,15 @@ export async function replayExactly(opened: OpenedPlan, options: ExactOptions): 
     return EXIT.met;
   }
   if (!hasChanged) for (const line of differenceLines(difference)) write(line);
-  for (const line of comparisonResultLines(aftermath, known, options.replayArguments)) write(line);
+  for (const line of comparisonResultLines(aftermath, knownChanges, options.replayArguments)) write(line);
   if (hasChanged) return EXIT.unknown;
   if (isPartial)
     write(
       `Only the histories were compared, not the schedule or the bytes written: the recording's ${SUMMARY_FILE} is missing or damaged.`,
     );
-  if (made !== undefined && made !== now) {
+  if (recordedVersion !== undefined && recordedVersion !== now) {
     write(
-      `The run was recorded by Faultline ${made} and this is ${now}. Only the same version repeats a run exactly.`,
+      `The run was recorded by Faultline ${recordedVersion} and this is ${now}. Only the same version repeats a run exactly.`,
     );
     return EXIT.unknown;
   }

@@ -14,13 +14,13 @@ import { EXIT, type ExitCode } from '../exit-codes.ts';
 import { withFolderTracking } from '../failure.ts';
 import { stdout } from '../output.ts';
 import { plainPrinter } from '../shared/plain.ts';
-import type { ExactOptions } from './replay-exact.ts';
+import type { ExactReplayOptions } from './replay-exact.ts';
 import { exitCodeForVerdict } from '../shared/verdict-exit.ts';
 
 export async function replayInLockstep(
   { path }: RunFolder,
   plan: Plan,
-  options: ExactOptions,
+  options: ExactReplayOptions,
 ): Promise<ExitCode> {
   const { out, signal, json, write } = options;
   // Resolve the path now, because the `latest` link will point to the new run.
@@ -28,7 +28,7 @@ export async function replayInLockstep(
   const isComparable = findMessageLog(run.history) !== undefined && (await wasInLockstep(run));
   const { folder, verdict } = await runPlan(plan, {
     avoidsTracer: isComparable,
-    out,
+    resultsFolder: out,
     signal,
     onEvent: withFolderTracking(plainPrinter(write, options)),
     reproduce: (folder) => [`faultline replay ${shellWord(relative(process.cwd(), folder) || '.')}`],

@@ -20,9 +20,9 @@ import { plural } from '../../words/text.ts';
 import { EXIT, type ExitCode } from '../exit-codes.ts';
 import { stderr, stdout } from '../output.ts';
 import type { OpenedCommand, OpenedPlan } from '../shared/recording.ts';
-import { changedLines } from './change-lines.ts';
+import { changedInputLines } from './change-lines.ts';
 import { rerunSeed } from './replay-command.ts';
-import type { ExactOptions } from './replay-exact.ts';
+import type { ExactReplayOptions } from './replay-exact.ts';
 
 interface NearbyRun {
   readonly folder: string;
@@ -34,7 +34,7 @@ export interface NearbyRuns {
   readonly finding: Finding;
   /** The time of the failure in ms, or 0 if no prefix can be kept. */
   readonly end: number;
-  run(branch: Branch, options: ExactOptions): Promise<NearbyRun>;
+  run(branch: Branch, options: ExactReplayOptions): Promise<NearbyRun>;
 }
 
 /** Only the first folders of runs that did not pass are kept. */
@@ -50,7 +50,7 @@ export function planNeighbourhood({ run, plan }: OpenedPlan, finding: Finding): 
     end: executionOf(plan).isDeterministic ? (last?.time ?? 0) / 1e6 : 0,
     async run(branch, { out, signal }) {
       const { folder, verdict } = await runPlan(withBranch(plan, branch), {
-        out,
+        resultsFolder: out,
         signal,
         isLatest: false,
         recording: run.path,
@@ -85,14 +85,14 @@ export function seedNeighbourhood({ folder, command, summary }: OpenedCommand, f
 export async function replayNearby(
   near: NearbyRuns,
   count: number,
-  options: ExactOptions,
+  options: ExactReplayOptions,
 ): Promise<ExitCode> {
   const { signal, write } = options;
-  changedLines(inputsChangedOnDisk(near.recording)).forEach((line) => write(line));
+  changedInputLines(inputsChangedOnDisk(near.recording)).forEach((line) => write(line));
   const anchor = readWhy(near.recording)?.timeline?.interval?.from.at ?? near.end;
   const status = statusLine(stderr, { logEveryMs: LOG_EVERY_MS });
   const counts = { failed: 0, passed: 0, undecided: 0 };
-  const kept: NearbyRun[] = [];
+  const keptRuns: NearbyRun[] = [];
   const releaseTracers = keepTracers();
   try {
     for (let seed = 1; seed <= count && !signal.aborted; seed++) {
@@ -100,7 +100,7 @@ export async function replayNearby(
       const at = Math.floor(anchor * (1 - (seed / count) ** 2) * 1000) / 1000;
       const { folder, outcome } = await near.run({ at, seed }, options);
       if (!signal.aborted && ++counts[outcome] <= MAX_KEPT_FOLDERS && outcome !== 'passed')
-        kept.push({ folder, outcome });
+        keptRuns.push({ folder, outcome });
       else rmSync(folder, { recursive: true, force: true, maxRetries: 3 });
     }
   } finally {
@@ -109,8 +109,8 @@ export async function replayNearby(
   }
   const { failed, passed, undecided } = counts;
   const signature = signatureOf(near.finding);
-  if (options.json) stdout.json({ finding: signature, ...counts, kept });
-  for (const { folder, outcome } of kept)
+  if (options.json) stdout.json({ finding: signature, ...counts, kept: keptRuns });
+  for (const { folder, outcome } of keptRuns)
     write(`${outcome === 'failed' ? '✗' : '?'} ${relative(process.cwd(), folder)}`);
   write(
     `${failed} of ${plural(failed + passed + undecided, 'nearby seed')} showed the finding: ${printableLine(signature)}`,

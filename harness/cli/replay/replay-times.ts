@@ -45,11 +45,11 @@ export async function replayTimes(
   options: RepeatedReplayOptions,
 ): Promise<ExitCode> {
   const { times, out, json, signal, write, schedule } = options;
-  const sought = violationOfRun(run);
+  const targetFinding = violationOfRun(run);
   const outcomes: Outcome[] = [];
   for (let nth = 1; nth <= times && !signal.aborted; nth++) {
     const outcome = await runPlan(plan, {
-      out,
+      resultsFolder: out,
       signal,
       onEvent: options.verbose ? plainPrinter(write, options) : () => undefined,
       ...(schedule && { schedule }),
@@ -59,38 +59,41 @@ export async function replayTimes(
       ],
     });
     if (signal.aborted) break;
-    const judged = classifyRun(outcome, sought);
-    outcomes.push(judged);
-    const mark = judged.shown ? '✗' : judged.verdict === 'unknown' ? '?' : '✓';
-    const path = relative(process.cwd(), judged.folder);
+    const classification = classifyRun(outcome, targetFinding);
+    outcomes.push(classification);
+    const mark = classification.shown ? '✗' : classification.verdict === 'unknown' ? '?' : '✓';
+    const path = relative(process.cwd(), classification.folder);
     write(
-      `${mark} run ${nth} of ${times}: ${judged.verdict} · ${printableLine(elideMiddle(judged.summary))} · ${path}`,
+      `${mark} run ${nth} of ${times}: ${classification.verdict} · ${printableLine(elideMiddle(classification.summary))} · ${path}`,
     );
   }
-  const shown = outcomes.filter((outcome) => outcome.shown).length;
-  const what = sought === undefined ? 'a violation' : violationText(sought);
+  const reproducedCount = outcomes.filter((outcome) => outcome.shown).length;
+  const findingText = targetFinding === undefined ? 'a violation' : violationText(targetFinding);
   write(
-    `${shown} of ${outcomes.length} run${outcomes.length === 1 ? '' : 's'} showed it: ${printableLine(what)}, on host ${plan.host}`,
+    `${reproducedCount} of ${outcomes.length} run${outcomes.length === 1 ? '' : 's'} showed it: ${printableLine(findingText)}, on host ${plan.host}`,
   );
   if (json) {
     stdout.json({
       host: plan.host,
-      violation: sought === undefined ? null : { checker: sought.checker, kinds: [sought.kind] },
-      shown,
+      violation:
+        targetFinding === undefined ? null : { checker: targetFinding.checker, kinds: [targetFinding.kind] },
+      shown: reproducedCount,
       runs: outcomes,
     });
   }
   if (signal.aborted) return EXIT.interrupted;
-  return shown > 0 ? EXIT.met : EXIT.violated;
+  return reproducedCount > 0 ? EXIT.met : EXIT.violated;
 }
 
-function classifyRun({ folder, verdict }: RunOutcome, sought: Finding | undefined): Outcome {
+function classifyRun({ folder, verdict }: RunOutcome, targetFinding: Finding | undefined): Outcome {
   const found = verdict.checks.find((check) => check.verdict === verdict.verdict) ?? verdict.checks[0];
   return {
     folder,
     verdict: verdict.verdict,
     shown:
-      sought === undefined ? verdict.verdict === 'invalid' : matchingFinding(verdict, sought) !== undefined,
+      targetFinding === undefined
+        ? verdict.verdict === 'invalid'
+        : matchingFinding(verdict, targetFinding) !== undefined,
     summary: found?.summary ?? '',
   };
 }

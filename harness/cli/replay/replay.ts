@@ -23,7 +23,7 @@ import {
 import { humanOutput, printError, stdout } from '../output.ts';
 import { comparisonResultLines } from './change-lines.ts';
 import { replaySeed } from './replay-command.ts';
-import { planComparison, replayExactly, type ExactOptions } from './replay-exact.ts';
+import { planComparison, replayExactly, type ExactReplayOptions } from './replay-exact.ts';
 import { shellWord } from '../../words/shell-words.ts';
 import { replayInLockstep } from './replay-lockstep.ts';
 import { planNeighbourhood, replayNearby, seedNeighbourhood } from './replay-nearby.ts';
@@ -59,8 +59,9 @@ export async function replay(path: string, options: ReplayCliOptions): Promise<E
       return await ('run' in opened ? replayPlan(opened, options, shared) : replaySeed(opened, shared));
     const finding = chosenFinding(path, opened.findings);
     if (finding === undefined) return EXIT.usage;
-    const near = 'run' in opened ? planNeighbourhood(opened, finding) : seedNeighbourhood(opened, finding);
-    return await replayNearby(near, nearby, shared);
+    const nearbyRuns =
+      'run' in opened ? planNeighbourhood(opened, finding) : seedNeighbourhood(opened, finding);
+    return await replayNearby(nearbyRuns, nearby, shared);
   } catch (error) {
     if (error === signal.reason) return EXIT.interrupted;
     throw error;
@@ -70,38 +71,38 @@ export async function replay(path: string, options: ReplayCliOptions): Promise<E
 }
 
 function replayPlan(
-  opened: OpenedPlan,
+  openedPlan: OpenedPlan,
   { host, bin, times }: ReplayCliOptions,
-  shared: ExactOptions,
+  shared: ExactReplayOptions,
 ): Promise<ExitCode> {
-  const { run, plan } = opened;
+  const { run, plan } = openedPlan;
   // A plan's own `schedule` is already exact. Generated faults are taken from the recording.
-  const schedule = plan.schedule === undefined ? opened.schedule : undefined;
+  const schedule = plan.schedule === undefined ? openedPlan.schedule : undefined;
   const isSameRun =
     host === undefined && bin === undefined && (isSimulator(plan.host) || times === undefined);
   const isExact = hosts[plan.host].isDeterministic || readSummary(run.path) !== undefined;
   if (isExact && isSameRun && (times ?? 1) > 1)
     shared.write('a simulation repeats exactly, so it is replayed once; --times needs another --host');
-  if (isExact && isSameRun) return replayExactly(opened, shared);
+  if (isExact && isSameRun) return replayExactly(openedPlan, shared);
   if (executionOf(plan).ordersMessages && times === undefined) return replayInLockstep(run, plan, shared);
   if (host !== undefined || times !== undefined)
     return replayTimes(run, plan, { ...shared, schedule, times: times ?? 1 });
-  return replayOnce(opened, schedule, shared);
+  return replayOnce(openedPlan, schedule, shared);
 }
 
 async function replayOnce(
-  opened: OpenedPlan,
+  openedPlan: OpenedPlan,
   schedule: readonly RecordedFault[] | undefined,
-  { out, json, signal, write, verbose, replayArguments }: ExactOptions,
+  { out, json, signal, write, verbose, replayArguments }: ExactReplayOptions,
 ): Promise<ExitCode> {
-  const outcome = await runPlan(opened.plan, {
-    out,
+  const outcome = await runPlan(openedPlan.plan, {
+    resultsFolder: out,
     signal,
     onEvent: withFolderTracking(plainPrinter(write, { verbose })),
     ...(schedule && { schedule }),
     reproduce: (folder) => [`faultline replay ${shellWord(relative(process.cwd(), folder) || '.')}`],
   });
-  const aftermath = planComparison(opened, outcome);
+  const aftermath = planComparison(openedPlan, outcome);
   if (json) stdout.json({ ...outcome, ...aftermath });
   if (signal.aborted) return EXIT.interrupted;
   if (aftermath.changed.length > 0)

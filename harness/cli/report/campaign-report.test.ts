@@ -65,10 +65,10 @@ async function pageOf(folder: string): Promise<string> {
   return readFileSync(join(root, stdout), 'utf8');
 }
 
-/** Copies the results to `out`, changes the report there, and returns the campaign's new folder. */
-function copyResultsTo(out: string, changes: object = {}): string {
-  cpSync(join(root, 'results'), join(root, out), { recursive: true });
-  const folder = campaignFolder.replace('results', out);
+/** Copies the results to `resultsFolder`, changes the report there, and returns the campaign's new folder. */
+function copyResultsTo(resultsFolder: string, changes: object = {}): string {
+  cpSync(join(root, 'results'), join(root, resultsFolder), { recursive: true });
+  const folder = campaignFolder.replace('results', resultsFolder);
   writeFileSync(join(root, folder, 'report.json'), JSON.stringify({ ...report, ...changes }));
   return folder;
 }
@@ -154,12 +154,12 @@ describe.runIf(hasBrowser)('in a browser', () => {
     for (const [seed, { kind }] of groups.entries()) {
       const run = join(root, dirname(folder), `run-${seed}`);
       cpSync(join(root, report.recorded[0]!.folder), run, { recursive: true });
-      const why = whyExample(
+      const reason = whyExample(
         HOSTILE_MARKUP,
         `set: ${kind}`,
         kind === 'b' ? 'fault: crash' : 'statement: merge',
       );
-      writeFileSync(join(run, 'why.json'), JSON.stringify(why));
+      writeFileSync(join(run, 'why.json'), JSON.stringify(reason));
     }
     await pageOf(folder);
     const page = await open(urlOf(folder), PHONE_CONTEXT);

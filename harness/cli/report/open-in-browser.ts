@@ -27,6 +27,6 @@ export function openInBrowser(file: string): Promise<void> {
 }
 
 function browserCommand(): readonly string[] {
-  const named = process.env['BROWSER']?.split(':')[0]?.trim().split(/\s+/) ?? [];
-  return named[0] ? named : (OPEN_COMMANDS[process.platform] ?? ['xdg-open']);
+  const browserWords = process.env['BROWSER']?.split(':')[0]?.trim().split(/\s+/) ?? [];
+  return browserWords[0] ? browserWords : (OPEN_COMMANDS[process.platform] ?? ['xdg-open']);
 }

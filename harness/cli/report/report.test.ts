@@ -24,10 +24,13 @@ test('--open passes the report to the browser', async () => {
   vi.stubEnv('BROWSER', browser);
   const { exitCode, stdout, stderr } = await faultlineIn(folder, 'report', 'h.edn', '--open');
   expect([exitCode, stdout], stderr).toEqual([0, 'report.html']);
-  const given = (): string => readFileSync(join(folder, 'given.txt'), 'utf8');
-  await vi.waitFor(() => expect(given()).toBe(`${pathToFileURL(join(folder, 'report.html')).href}\n`), {
-    timeout: 60_000,
-  });
+  const readBrowserArgument = (): string => readFileSync(join(folder, 'given.txt'), 'utf8');
+  await vi.waitFor(
+    () => expect(readBrowserArgument()).toBe(`${pathToFileURL(join(folder, 'report.html')).href}\n`),
+    {
+      timeout: 60_000,
+    },
+  );
 });
 
 test('without a browser, the report is written and advice is printed', async () => {

@@ -6,7 +6,7 @@ import { campaignPageHtml, linkedRuns } from '../../campaign-page/campaign-page.
 import { campaignFolderAt, readCampaign } from '../../campaign-page/stored-campaign.ts';
 import { createProgress } from '../../judge/check-progress.ts';
 import type { UserOptions } from '../../judge/interpretation.ts';
-import { CHECK_MEMORY, CHECK_TIMEOUT_MS } from '../../judge/limits.ts';
+import { CHECK_MEMORY_BYTES, CHECK_TIMEOUT_MS } from '../../judge/limits.ts';
 import { AmbiguousHistoryError } from '../../interpret/ambiguous-history-error.ts';
 import { reportOfHistory } from '../../report/history-report.ts';
 import { REPORT_FILE, savedLinks } from '../../report/html/links.ts';
@@ -23,14 +23,17 @@ export interface ReportCliOptions extends UserOptions {
   readonly open?: boolean;
 }
 
-export async function report(run: string, { out, open = false, ...said }: ReportCliOptions): Promise<number> {
+export async function report(
+  run: string,
+  { out, open = false, ...userOptions }: ReportCliOptions,
+): Promise<number> {
   if (run !== '-' && !existsSync(run)) {
     printError(
       `no run at ${run}: run a plan first, or name a run's folder, a campaign's folder or a history`,
     );
     return EXIT.usage;
   }
-  const typed = toCheckArguments(said);
+  const typed = toCheckArguments(userOptions);
   const campaign = run === '-' ? undefined : campaignFolderAt(run);
   if (campaign !== undefined && typed.length > 0) {
     printError(`${typed[0]} applies to a history, and ${run} is a campaign`);
@@ -43,7 +46,7 @@ export async function report(run: string, { out, open = false, ...said }: Report
         ? await writeCampaignReport(campaign, out)
         : folder !== undefined && typed.length === 0
           ? await writeRunReport(folder, out)
-          : await writeHistoryReport(run, out, said, typed);
+          : await writeHistoryReport(run, out, userOptions, typed);
     stdout.line(relative(process.cwd(), file) || file);
     if (open) await openInBrowser(file);
     return EXIT.met;
@@ -58,40 +61,43 @@ export async function report(run: string, { out, open = false, ...said }: Report
   }
 }
 
-async function writeRunReport(folder: RunFolder, out = join(folder.path, REPORT_FILE)): Promise<string> {
-  folder.write(out, await renderRunReport(folder, savedLinks(out)));
-  return out;
+async function writeRunReport(
+  folder: RunFolder,
+  outputFile = join(folder.path, REPORT_FILE),
+): Promise<string> {
+  folder.write(outputFile, await renderRunReport(folder, savedLinks(outputFile)));
+  return outputFile;
 }
 
-/** Without `out`, also writes the pages of the runs to which the campaign's page links. */
-async function writeCampaignReport(path: string, out: string | undefined): Promise<string> {
+/** Without `outputFile`, also writes the pages of the runs to which the campaign's page links. */
+async function writeCampaignReport(path: string, outputFile: string | undefined): Promise<string> {
   const campaign = readCampaign(path);
-  for (const run of out === undefined ? linkedRuns(campaign) : [])
+  for (const run of outputFile === undefined ? linkedRuns(campaign) : [])
     await writeRunReport(new RunFolder(run)).catch((error: unknown) =>
       printError(`no page for ${relative(process.cwd(), run)}: ${(error as Error).message}`),
     );
-  const file = out ?? join(path, REPORT_FILE);
+  const file = outputFile ?? join(path, REPORT_FILE);
   replaceFileAtomically(file, campaignPageHtml(campaign, savedLinks(file)));
   return file;
 }
 
 async function writeHistoryReport(
   path: string,
-  out: string | undefined,
-  said: UserOptions,
+  outputFile: string | undefined,
+  userOptions: UserOptions,
   typed: readonly string[],
 ): Promise<string> {
   const progress = createProgress(stderr);
   const checkRequest = {
-    ...said,
+    ...userOptions,
     timeout: CHECK_TIMEOUT_MS,
     isTimeoutDefault: true,
     isMemoryDefault: true,
-    memory: CHECK_MEMORY,
+    memory: CHECK_MEMORY_BYTES,
   };
   try {
     const { history, html } = await reportOfHistory(path, checkRequest, typed, progress);
-    const file = out ?? join(path === '-' ? '.' : dirname(history), REPORT_FILE);
+    const file = outputFile ?? join(path === '-' ? '.' : dirname(history), REPORT_FILE);
     replaceFileAtomically(file, html);
     return file;
   } finally {

@@ -13,10 +13,10 @@ export function dashboardView(
   format: VerboseOptions,
 ): RunView {
   const print = plainPrinter(write, format);
-  const kept: RunEvent[] = [];
+  const keptEvents: RunEvent[] = [];
   let open: OpenDashboard | undefined;
   const flush = (): void => {
-    for (const event of kept.splice(0)) print(event);
+    for (const event of keptEvents.splice(0)) print(event);
   };
   const broken = (error: unknown): void => {
     open = undefined;
@@ -33,9 +33,9 @@ export function dashboardView(
     onEvent(event) {
       if (open === undefined) return print(event);
       dashboard.onEvent(event);
-      if (PRINTED_EVENTS.includes(event.kind)) kept.push(event);
+      if (PRINTED_EVENTS.includes(event.kind)) keptEvents.push(event);
     },
-    live: dashboard.live,
+    liveControl: dashboard.liveControl,
     showMessage: (line) => (open === undefined ? write(line) : dashboard.addNote(line)),
     close() {
       open?.close();

@@ -87,9 +87,9 @@ export async function runJob(
     const { folder, verdict, failure } = answer;
     return { folder, verdict, failure, exit };
   }
-  const how =
+  const exitDescription =
     killed === undefined ? `ended with exit code ${exitCode ?? 'unknown'}` : `was ended by ${killed}`;
-  const failure = [`faultline: the run's process ${how} without a verdict`, ...last].join('\n');
+  const failure = [`faultline: the run's process ${exitDescription} without a verdict`, ...last].join('\n');
   return { folder: undefined, verdict: undefined, failure, exit: exit === EXIT.met ? EXIT.harness : exit };
 }
 

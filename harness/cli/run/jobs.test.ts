@@ -87,9 +87,9 @@ test(
     );
     expect(run.exitCode, run.stderr).toBe(2);
     expect(run.stdout).toContain('not run: the budget was used up');
-    const kept = readFileSync(join(folder, 'results', 'latest', 'plan.yaml'), 'utf8');
-    expect(kept).toContain('seed: 9');
-    expect(kept).toContain('clients: 4');
+    const savedPlan = readFileSync(join(folder, 'results', 'latest', 'plan.yaml'), 'utf8');
+    expect(savedPlan).toContain('seed: 9');
+    expect(savedPlan).toContain('clients: 4');
     expect(readdirSync(join(folder, 'results'))).toEqual(['a', 'latest']);
   },
 );

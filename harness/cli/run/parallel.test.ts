@@ -1,9 +1,9 @@
 import { expect, test } from 'vitest';
-import { planFrom, SMALL } from '../../explore/fixtures/plans.ts';
+import { planFrom, SMALL_PLAN } from '../../explore/fixtures/plans.ts';
 import { runInParallel } from './parallel.ts';
 import { scheduleRuns } from './turns.ts';
 
-const scheduledRuns = scheduleRuns([{ file: 'p.yaml', plan: planFrom(SMALL) }], 4);
+const scheduledRuns = scheduleRuns([{ file: 'p.yaml', plan: planFrom(SMALL_PLAN) }], 4);
 const nameOf = ({ round }: { round: number }): string => `run ${round}`;
 
 test('parallel runs respect the job limit, and their outcomes are returned in input order', async () => {
@@ -21,7 +21,7 @@ test('parallel runs respect the job limit, and their outcomes are returned in in
     skippedOutcome: (turn) => `not ${nameOf(turn)}`,
   });
   // Finish the runs in reverse order of their start.
-  for (let over = 0; over < scheduledRuns.length; over++) {
+  for (let finishedCount = 0; finishedCount < scheduledRuns.length; finishedCount++) {
     await expect.poll(() => ends.length).toBeGreaterThan(0);
     ends.pop()!();
   }
@@ -29,15 +29,15 @@ test('parallel runs respect the job limit, and their outcomes are returned in in
 });
 
 test('whether a queued run starts is decided only when a job becomes free', async () => {
-  let over = 0;
+  let finishedCount = 0;
   const outcomes = await runInParallel(scheduledRuns, {
     jobs: 1,
-    skipReason: () => (over >= 2 ? 'no time' : undefined),
+    skipReason: () => (finishedCount >= 2 ? 'no time' : undefined),
     run: async (turn) => {
-      over++;
+      finishedCount++;
       return nameOf(turn);
     },
-    skippedOutcome: (turn, why) => `${nameOf(turn)}: ${why}`,
+    skippedOutcome: (turn, reason) => `${nameOf(turn)}: ${reason}`,
   });
   expect(outcomes).toEqual(['run 0', 'run 1', 'run 2: no time', 'run 3: no time']);
 });

@@ -88,32 +88,34 @@ test(
     const terminal = faultline('small.yaml');
     const cut = await terminal.frame((screen) => cutLinks(screen).length > 0);
     expect(cut).toMatch(/○ n1 +isolated/);
-    await terminal.until((screen) => screen.includes('▲ partition over') && cutLinks(screen).length === 0);
+    await terminal.waitForScreen(
+      (screen) => screen.includes('▲ partition over') && cutLinks(screen).length === 0,
+    );
 
     terminal.type('p');
-    await terminal.until('‖ workload paused');
+    await terminal.waitForScreen('‖ workload paused');
     // Wait until the pause has lasted long enough to appear in the chart.
-    await terminal.until(/faults +.*‖/);
+    await terminal.waitForScreen(/faults +.*‖/);
     terminal.type('p');
-    await terminal.until('workload resumed');
+    await terminal.waitForScreen('workload resumed');
 
     terminal.type('f');
-    await terminal.until('Start a fault by hand');
+    await terminal.waitForScreen('Start a fault by hand');
     terminal.type('2\r');
-    await terminal.until('─ pause: stop processes');
+    await terminal.waitForScreen('─ pause: stop processes');
     terminal.type('3');
-    await terminal.until('▶ 3 n2');
+    await terminal.waitForScreen('▶ 3 n2');
     terminal.type('\r');
-    await terminal.until(/‖ n2 +paused/);
+    await terminal.waitForScreen(/‖ n2 +paused/);
     terminal.type('h');
-    await terminal.until('▲ pause by hand over');
-    await terminal.until(/[●◐] n2 +up/);
+    await terminal.waitForScreen('▲ pause by hand over');
+    await terminal.waitForScreen(/[●◐] n2 +up/);
 
     terminal.type('e');
-    await terminal.until('end the run now');
+    await terminal.waitForScreen('end the run now');
     terminal.type('y');
-    await terminal.until('to reproduce');
-    expect(await terminal.exited, terminal.text()).toBe(0);
+    await terminal.waitForScreen('to reproduce');
+    expect(await terminal.whenExited, terminal.text()).toBe(0);
 
     const ops = readLatestHistory();
     const started = ops.find(({ f, type }) => f === 'partition.start' && type === 'ok')!;
@@ -141,8 +143,8 @@ test(
     expect(pidsWithArgument(folder)).toEqual([]);
 
     // Replay in virtual time, where the plan's two minutes pass quickly.
-    const again = ['replay', latestRunPath(''), '--host', 'sim', '--out', join(folder, 'again')];
-    await execa(process.execPath, [cliPath, ...again], { cwd: folder, reject: false });
+    const replayArgs = ['replay', latestRunPath(''), '--host', 'sim', '--out', join(folder, 'again')];
+    await execa(process.execPath, [cliPath, ...replayArgs], { cwd: folder, reject: false });
     const replayed = readFileSync(join(folder, 'again', 'latest', 'history.jsonl'), 'utf8');
     expect(replayed).toMatch(/"process":"nemesis-hand","type":"ok","f":"pause.start","value":\{"about":"n2"/);
   },
@@ -153,20 +155,20 @@ test(
   { tags: ['deep'] },
   async () => {
     const terminal = faultline(...UNTIL_VIOLATION_ARGS);
-    const found = await terminal.until(/the run ends in \d+ s/);
+    const found = await terminal.waitForScreen(/the run ends in \d+ s/);
     expect(found).toContain('✗ VIOLATION');
     expect(found).toMatch(/violation on key "k\d": no valid order allows get k\d → /);
     terminal.type('c');
-    await terminal.until('the run continues; e ends it');
+    await terminal.waitForScreen('the run continues; e ends it');
     // Every form of the explanation begins by saying which process read which value.
-    await terminal.until(/key "k\d": process \d+ read /);
+    await terminal.waitForScreen(/key "k\d": process \d+ read /);
     const before = readLatestHistory().length;
-    await terminal.until(() => readLatestHistory().length > before + 1000);
+    await terminal.waitForScreen(() => readLatestHistory().length > before + 1000);
     terminal.type('e');
-    await terminal.until('end the run now');
+    await terminal.waitForScreen('end the run now');
     terminal.type('y');
-    await terminal.until('to reproduce');
-    expect(await terminal.exited, terminal.text()).toBe(0);
+    await terminal.waitForScreen('to reproduce');
+    expect(await terminal.whenExited, terminal.text()).toBe(0);
     expect(verdictOf()).toMatchObject({ verdict: 'invalid', met: true, seen: { checker: 'linearizable' } });
   },
 );
@@ -176,10 +178,10 @@ test(
   { tags: ['deep'] },
   async () => {
     const terminal = faultline(BUGGY_PLAN_PATH, ...UNTIL_VIOLATION_ARGS);
-    await terminal.until('plan 1 of 2');
-    await terminal.until('plan 2 of 2');
-    await terminal.until('2 of 2 as expected');
-    expect(await terminal.exited, terminal.text()).toBe(0);
+    await terminal.waitForScreen('plan 1 of 2');
+    await terminal.waitForScreen('plan 2 of 2');
+    await terminal.waitForScreen('2 of 2 as expected');
+    expect(await terminal.whenExited, terminal.text()).toBe(0);
     expect(terminal.raw().split('INVALID').length - 1).toBeGreaterThanOrEqual(2);
     expect(terminal.raw().split('\x1b[?1049l')).toHaveLength(3);
   },
@@ -190,11 +192,11 @@ test(
   { tags: ['deep'] },
   async () => {
     const terminal = faultline(...UNTIL_VIOLATION_ARGS);
-    await terminal.until(/the run ends in \d+ s/);
+    await terminal.waitForScreen(/the run ends in \d+ s/);
     terminal.type('i');
     await terminal.frame(/✗ invalid bug-stale-read[^]*q quit/);
     terminal.type('q');
-    expect(await terminal.exited, terminal.text()).toBe(0);
+    expect(await terminal.whenExited, terminal.text()).toBe(0);
     // Remove the newlines, because the terminal wraps long lines.
     expect(terminal.text().replaceAll('\n', '')).toMatch(/(main\.js|faultline) inspect .*bug-stale-read/);
   },
@@ -210,10 +212,10 @@ describe.runIf(process.platform === 'linux')('ctrl-c', () => {
         '--set',
         'nemesis=[{fault: pause, target: all, every: 60s, for: 50s, after: 1s}]',
       );
-      await terminal.until(/‖ n3 +paused/);
+      await terminal.waitForScreen(/‖ n3 +paused/);
       terminal.type('\x03');
-      await terminal.until('to reproduce');
-      expect(await terminal.exited).toBe(130);
+      await terminal.waitForScreen('to reproduce');
+      expect(await terminal.whenExited).toBe(130);
       expect(pidsWithArgument(folder)).toEqual([]);
       expect(terminal.raw()).toMatch(/\x1b\[\?25h[^]*UNKNOWN/);
       expect(verdictOf()).toMatchObject({ verdict: 'unknown', interrupted: true });
@@ -223,9 +225,9 @@ describe.runIf(process.platform === 'linux')('ctrl-c', () => {
 
 test('a run prints plain lines instead of the dashboard on request', { tags: ['deep'] }, async () => {
   const terminal = faultline('small.yaml', '--plain', '--time', '2s');
-  await terminal.until('first operation answered');
+  await terminal.waitForScreen('first operation answered');
   terminal.type('\x03');
-  await terminal.exited;
+  await terminal.whenExited;
   expect(terminal.raw()).not.toContain('\x1b[?1049h');
 });
 
@@ -247,6 +249,6 @@ describe('the dashboard needs an interactive terminal and a real-time run', asyn
     ['a simulation', false, 'sim', { stdin: tty, stdout: tty, env: {} }],
   ])(
     'the dashboard is used only on an interactive terminal in real time (%s: %s)',
-    (_, can, host, terminal) => expect(canShowDashboard(planOn(host), terminal)).toBe(can),
+    (_, expected, host, terminal) => expect(canShowDashboard(planOn(host), terminal)).toBe(expected),
   );
 });

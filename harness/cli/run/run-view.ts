@@ -15,7 +15,7 @@ import type { VerboseOptions } from '../options/verbose-option.ts';
 export interface RunView {
   readonly onEvent: (event: RunEvent) => void;
   /** Interactive controls for the run. Undefined without a dashboard. */
-  readonly live: LiveControl | undefined;
+  readonly liveControl: LiveControl | undefined;
   /** Shows a message while the run is in progress. */
   showMessage(line: string): void;
   /** Closes the view. Returns whether the user asked to inspect the run. */
@@ -42,23 +42,23 @@ export function isCi(env: NodeJS.ProcessEnv): boolean {
 
 /** A view that prints no events. The caller prints the outcome afterwards. */
 export function quietView(write: WriteLine): RunView {
-  return { onEvent: () => undefined, live: undefined, showMessage: write, close: () => false };
+  return { onEvent: () => undefined, liveControl: undefined, showMessage: write, close: () => false };
 }
 
 export function plainView(write: WriteLine, format: VerboseOptions): RunView {
   const progress = runProgress(statusLine(stderr));
-  const say: WriteLine = (line) => {
+  const writeLine: WriteLine = (line) => {
     progress.clear();
     write(line);
   };
-  const print = plainPrinter(say, format);
+  const print = plainPrinter(writeLine, format);
   return {
     onEvent(event) {
       print(event);
       progress.onEvent(event);
     },
-    live: undefined,
-    showMessage: say,
+    liveControl: undefined,
+    showMessage: writeLine,
     close() {
       progress.clear();
       return false;

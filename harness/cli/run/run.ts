@@ -3,7 +3,7 @@ import { relative } from 'node:path';
 import { belongsToShard, shardName, type Shard } from '../../explore/shard.ts';
 import type { Plan } from '../../plan/index.ts';
 import { hosts, isSimulator } from '../../hosts/registry.ts';
-import { readKnown, type KnownSignatures } from '../../findings/known.ts';
+import { readKnownSignatures, type KnownSignatures } from '../../findings/known.ts';
 import { NO_FAILURE, type TestCase } from '../../report/test-case.ts';
 import { withContinueOnViolation } from '../shared/known-findings.ts';
 import { estimateNeeds, availableResourcesAt } from '../../judge/needs.ts';
@@ -52,16 +52,21 @@ export interface RunCliOptions extends OverrideOptions, VerboseOptions {
   readonly again?: (seed: number) => string;
 }
 
-export async function run(asked: readonly string[], options: RunCliOptions): Promise<ExitCode> {
+export async function run(planArguments: readonly string[], options: RunCliOptions): Promise<ExitCode> {
   if (options.job === true) (await import('./job.ts')).endWithParent();
-  const files = filesOfPlans(asked);
+  const files = filesOfPlans(planArguments);
   const overrides =
     options.known === undefined ? overridesOf(options) : withContinueOnViolation(overridesOf(options));
   const loaded = files && (await loadPlans(files, overrides));
-  if (loaded !== undefined) return runLoaded(loaded.plans, options);
+  if (loaded !== undefined) return runLoadedPlans(loaded.plans, options);
   // Without a report, a CI server would show the previous results, or none.
   if (whyUnwritable(options.reporter) === undefined)
-    report(options.reporter, (files ?? asked).map(unloadedPlanCase), new Date(), humanOutput(options.json));
+    report(
+      options.reporter,
+      (files ?? planArguments).map(unloadedPlanCase),
+      new Date(),
+      humanOutput(options.json),
+    );
   return EXIT.usage;
 }
 
@@ -72,7 +77,10 @@ function unloadedPlanCase(file: string): TestCase {
 }
 
 /** Runs the plans, sequentially or in parallel, and prints their results. */
-export async function runLoaded(plans: readonly LoadedPlan[], options: RunCliOptions): Promise<ExitCode> {
+export async function runLoadedPlans(
+  plans: readonly LoadedPlan[],
+  options: RunCliOptions,
+): Promise<ExitCode> {
   const real = options.trace ? plans.find(({ plan }) => !isSimulator(plan.host)) : undefined;
   if (real !== undefined) {
     printError(`--trace: ${real.file} runs on host ${real.plan.host}; tracing requires --host sim`);
@@ -83,23 +91,24 @@ export async function runLoaded(plans: readonly LoadedPlan[], options: RunCliOpt
     printError(unwritable);
     return EXIT.usage;
   }
-  const read = options.known === undefined ? { known: new Set<string>() } : readKnown(options.known);
+  const read =
+    options.known === undefined ? { knownSignatures: new Set<string>() } : readKnownSignatures(options.known);
   if ('problem' in read) {
     printError(`--known: ${read.problem}`);
     return EXIT.usage;
   }
-  const { known } = read;
+  const { knownSignatures } = read;
   const { shard } = options;
   if (!checkSharedSeed(plans, shard)) return EXIT.usage;
-  const out = humanOutput(options.json);
-  const write = out.line;
+  const output = humanOutput(options.json);
+  const write = output.line;
   for (const { file, plan } of options.job === true ? [] : plans)
     for (const line of estimateNeeds(plan, availableResourcesAt(options.out))?.lines ?? [])
       stderr.line(`${file}: ${line}`);
   let view: RunView | undefined;
   const interrupt = interruption((line) => (view ? view.showMessage(line) : write(line)));
 
-  const started = new Date();
+  const startedAt = new Date();
   const all = scheduleRuns(plans, options.repeat);
   const turns = shard === undefined ? all : all.filter((_, place) => belongsToShard(shard, place));
   if (shard !== undefined)
@@ -114,13 +123,13 @@ export async function runLoaded(plans: readonly LoadedPlan[], options: RunCliOpt
     jobs,
     skipReason: (turn) => {
       if (signal.aborted) return 'not run: interrupted';
-      const fits = fitsBudget(turn, Date.now() - started.getTime(), options.budget);
+      const fits = fitsBudget(turn, Date.now() - startedAt.getTime(), options.budget);
       return fits ? undefined : 'not run: the budget was used up';
     },
     run: async (turn) => {
       if (!isAlone || isQuiet) {
         const outcome = isAlone
-          ? await runOne(turn, options, known, signal, (view = quietView(write)))
+          ? await runOne(turn, options, knownSignatures, signal, (view = quietView(write)))
           : await runInChildProcess(turn, options, signal, isQuiet ? () => undefined : write);
         if (isQuiet) for (const line of outcomeLines(outcome, options)) write(line);
         return outcome;
@@ -131,7 +140,7 @@ export async function runLoaded(plans: readonly LoadedPlan[], options: RunCliOpt
       view = isLive
         ? (await import('./dashboard-view.ts')).dashboardView(place, write, options)
         : plainView(write, options);
-      const outcome = await runOne(turn, options, known, signal, view);
+      const outcome = await runOne(turn, options, knownSignatures, signal, view);
       view = undefined;
       return outcome;
     },
@@ -148,10 +157,16 @@ export async function runLoaded(plans: readonly LoadedPlan[], options: RunCliOpt
     }));
     stdout.json(turns.length === 1 ? verdicts[0] : verdicts);
   }
-  report(options.reporter, outcomes.map(runCase), started, out);
+  report(options.reporter, outcomes.map(runCase), startedAt, output);
   if (shard !== undefined)
     write(
-      recordRuns(shard, plans, outcomes, { ...options, known }, { started, interrupted: signal.aborted }),
+      recordRuns(
+        shard,
+        plans,
+        outcomes,
+        { ...options, known: knownSignatures },
+        { startedAt, interrupted: signal.aborted },
+      ),
     );
   return interrupt.signal.aborted ? EXIT.interrupted : worstExit(outcomes.map(({ exit }) => exit));
 }
@@ -176,20 +191,20 @@ function skippedRunOutcome({ file, plan, round }: ScheduledRun, failure: string)
 async function runOne(
   { file, plan, round }: ScheduledRun,
   options: RunCliOptions,
-  known: KnownSignatures,
+  knownSignatures: KnownSignatures,
   signal: AbortSignal,
   view: RunView,
 ): Promise<PlanOutcome> {
   const begin = performance.now();
-  const of = { file, plan: plan.name, seed: plan.seed, round, wasRun: true };
+  const runIdentity = { file, plan: plan.name, seed: plan.seed, round, wasRun: true };
   const seconds = (): number => (performance.now() - begin) / 1000;
   try {
     const { folder, verdict } = await runPlan(plan, {
-      out: options.out,
-      known,
+      resultsFolder: options.out,
+      knownSignatures,
       signal,
       onEvent: withFolderTracking(view.onEvent),
-      ...(view.live && { live: view.live }),
+      ...(view.liveControl && { liveControl: view.liveControl }),
       trace: options.trace === true,
       log: options.log ?? [],
       reproduce: (folder) => [
@@ -201,7 +216,7 @@ async function runOne(
     if (view.close()) await inspectFinishedRun(folder, view.showMessage);
     const exit = exitCodeForVerdict(verdict);
     return {
-      ...of,
+      ...runIdentity,
       folder: relative(process.cwd(), folder),
       verdict,
       failure: undefined,
@@ -213,7 +228,7 @@ async function runOne(
     const { line: failure, exit } = failureOf(error);
     stderr.line(failure);
     return {
-      ...of,
+      ...runIdentity,
       folder: undefined,
       verdict: undefined,
       failure,
@@ -225,25 +240,25 @@ async function runOne(
 
 /** Runs a plan in a child process, prefixing its output lines with the plan name. */
 async function runInChildProcess(
-  turn: ScheduledRun,
+  scheduledRun: ScheduledRun,
   options: RunCliOptions,
   signal: AbortSignal,
   write: (line: string) => void,
 ): Promise<PlanOutcome> {
-  const { file, plan, round } = turn;
+  const { file, plan, round } = scheduledRun;
   const { runJob } = await import('./job.ts');
   const begin = performance.now();
   const name = options.repeat > 1 ? `${plan.name}, seed ${plan.seed}` : plan.name;
   const onLine = (line: string): void => write(`[${name}] ${printableLine(line)}`);
-  const outcome = await runJob(turn, options, { signal, onLine });
+  const outcome = await runJob(scheduledRun, options, { signal, onLine });
   const seconds = (performance.now() - begin) / 1000;
   return { file, plan: plan.name, seed: plan.seed, round, wasRun: true, seconds, ...outcome };
 }
 
 /** Opens the inspector on a finished run. An inspector error is printed but does not affect the result. */
-async function inspectFinishedRun(folder: string, say: (line: string) => void): Promise<void> {
+async function inspectFinishedRun(folder: string, writeLine: (line: string) => void): Promise<void> {
   const path = relative(process.cwd(), folder) || '.';
-  say(`inspect it:    faultline inspect ${shellWord(path)}`);
+  writeLine(`inspect it:    faultline inspect ${shellWord(path)}`);
   try {
     await (await import('../inspect/inspect.ts')).inspectRun(path);
   } catch (error) {
@@ -253,10 +268,10 @@ async function inspectFinishedRun(folder: string, say: (line: string) => void): 
 }
 
 /** Runs on the same running servers or machines would disturb each other with their faults. */
-function jobsFor(turns: readonly { readonly plan: Plan }[], asked: number): number {
+function jobsFor(turns: readonly { readonly plan: Plan }[], requestedJobs: number): number {
   const sharing = turns.filter(({ plan }) => hosts[plan.host].isExclusive);
   const hasFaults = sharing.some(({ plan }) => plan.nemesis.length > 0 || plan.schedule !== undefined);
-  if (asked === 1 || sharing.length < 2 || !hasFaults) return asked;
+  if (requestedJobs === 1 || sharing.length < 2 || !hasFaults) return requestedJobs;
   stderr.line(
     '--jobs: plans with `system.at` or `system.machines` inject faults into shared nodes, so one runs at a time',
   );

@@ -43,13 +43,13 @@ export function summaryLines(outcomes: readonly PlanOutcome[], isTold = false): 
   const rows = done
     .filter((run) => !isTold || isFailingStatus(runStatusOf(run)))
     .map((run) => {
-      const said = run.verdict === undefined && run.wasRun ? 'internal error' : headlineOf(run);
-      return `${OUTCOME_SYMBOLS[runStatusOf(run)]} ${nameOf(run).padEnd(width)}  ${printableLine(said)}`;
+      const headline = run.verdict === undefined && run.wasRun ? 'internal error' : headlineOf(run);
+      return `${OUTCOME_SYMBOLS[runStatusOf(run)]} ${nameOf(run).padEnd(width)}  ${printableLine(headline)}`;
     });
-  const met = done.filter((run) => runStatusOf(run) === 'met').length;
+  const metCount = done.filter((run) => runStatusOf(run) === 'met').length;
   const allowed = done.filter((run) => runStatusOf(run) === 'allowed').length;
   const passed = allowed > 0 ? `, ${allowed} unknown but allowed` : '';
   const left = outcomes.length - done.length;
   const rest = left > 0 ? `, ${plural(left, 'repetition')} skipped for lack of time` : '';
-  return [...rows, chalk.bold(`${met} of ${done.length} as expected${passed}${rest}`)];
+  return [...rows, chalk.bold(`${metCount} of ${done.length} as expected${passed}${rest}`)];
 }

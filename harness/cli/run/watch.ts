@@ -12,8 +12,8 @@ import { watchedFiles } from './watched-files.ts';
 /** Debounce interval in ms, since editors write a file in several steps. */
 const DEBOUNCE_MS = 100;
 
-export async function run(asked: readonly string[], options: RunCliOptions): Promise<ExitCode> {
-  const files = filesOfPlans(asked);
+export async function run(planArguments: readonly string[], options: RunCliOptions): Promise<ExitCode> {
+  const files = filesOfPlans(planArguments);
   if (files === undefined) return EXIT.usage;
   const stop = new AbortController();
   const { signal } = stop;
@@ -29,12 +29,12 @@ export async function run(asked: readonly string[], options: RunCliOptions): Pro
   while (!signal.aborted) {
     const change = nextChange(watchedFiles(files, overridesOf(options)), signal);
     current = startRun();
-    const first = await Promise.race([current.ended, change.then(() => undefined)]);
+    const first = await Promise.race([current.exitCode, change.then(() => undefined)]);
     // While the dashboard is open, Ctrl-C reaches only the child, so its exit code is the only sign of the interrupt.
     if (first === EXIT.interrupted) break;
     if (first === undefined) {
       if (!signal.aborted) current.end();
-      await current.ended;
+      await current.exitCode;
     } else if (!signal.aborted) {
       stdout.line('');
       stdout.line('waiting for changes to the plan or its system; press Ctrl-C to exit');
@@ -48,7 +48,7 @@ export async function run(asked: readonly string[], options: RunCliOptions): Pro
 
 interface WatchedRun {
   /** Resolves to the exit code. */
-  readonly ended: Promise<number>;
+  readonly exitCode: Promise<number>;
   /** Stops the run cleanly: kills the nodes and checks the partial history. */
   end(): void;
 }
@@ -56,14 +56,14 @@ interface WatchedRun {
 /** Starts this command without `--watch`. `--job` makes the child exit when this process does. */
 function startRun(): WatchedRun {
   const [file = '', ...args] = process.argv.slice(1);
-  const own = args.filter((arg) => arg !== '--watch');
-  const child = execa(process.execPath, [...process.execArgv, file, ...own, '--job'], {
+  const runArgs = args.filter((arg) => arg !== '--watch');
+  const child = execa(process.execPath, [...process.execArgv, file, ...runArgs, '--job'], {
     ipc: true,
     reject: false,
     stdio: 'inherit',
   });
   return {
-    ended: child.then(({ exitCode }) => exitCode ?? EXIT.interrupted),
+    exitCode: child.then(({ exitCode }) => exitCode ?? EXIT.interrupted),
     end: () => void child.kill('SIGINT'),
   };
 }
@@ -74,7 +74,7 @@ async function nextChange(files: readonly string[], signal: AbortSignal): Promis
   const watchers: FSWatcher[] = [];
   let timer: NodeJS.Timeout | undefined;
   const changed = await new Promise<string | undefined>((resolve) => {
-    const look = (): void => {
+    const checkFiles = (): void => {
       const one = files.find((file) => fileFingerprint(file) !== before.get(file));
       if (one !== undefined) resolve(relative(process.cwd(), one));
     };
@@ -82,13 +82,13 @@ async function nextChange(files: readonly string[], signal: AbortSignal): Promis
     for (const folder of new Set(files.map((file) => dirname(file)))) {
       const watcher = watch(folder, () => {
         clearTimeout(timer);
-        timer = setTimeout(look, DEBOUNCE_MS);
+        timer = setTimeout(checkFiles, DEBOUNCE_MS);
       });
-      watcher.on('error', look); // the directory was removed, which counts as a change
+      watcher.on('error', checkFiles); // the directory was removed, which counts as a change
       watchers.push(watcher);
     }
     signal.addEventListener('abort', () => resolve(undefined), { once: true });
-    look();
+    checkFiles();
   });
   clearTimeout(timer);
   for (const watcher of watchers) watcher.close();

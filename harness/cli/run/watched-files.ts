@@ -18,8 +18,8 @@ export function watchedFiles(plans: readonly string[], overrides: Overrides): re
       ...collectStrings(readRawSections(plan, overrides).system),
       ...workloadNameIn(plan, overrides),
     ];
-    const named = texts.flatMap((text) => text.split(/\s+/));
-    const found = named.flatMap((word) => findSourceFiles(word, dirname(plan)));
+    const words = texts.flatMap((text) => text.split(/\s+/));
+    const found = words.flatMap((word) => findSourceFiles(word, dirname(plan)));
     return [...[plan, ...basePlanFiles(plan)].map((file) => resolve(file)), ...found];
   });
   return [...new Set(files)];

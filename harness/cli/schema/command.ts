@@ -9,8 +9,8 @@ export function schemaCommand(): Command {
       'after',
       '\nExamples:\n  faultline schema > plans/plan.schema.json\n  faultline schema verdict',
     )
-    .action(async (what: 'plan' | 'verdict') => {
+    .action(async (schemaName: 'plan' | 'verdict') => {
       const { schema } = await import('./schema.ts');
-      process.exitCode = await schema(what);
+      process.exitCode = await schema(schemaName);
     });
 }

@@ -5,8 +5,9 @@ import { runVerdictSchema } from '../../store/verdict.ts';
 import { EXIT, type ExitCode } from '../exit-codes.ts';
 import { stdout } from '../output.ts';
 
-export async function schema(what: 'plan' | 'verdict'): Promise<ExitCode> {
-  const schema = what === 'plan' ? planJsonSchema(await loadCatalogue()) : z.toJSONSchema(runVerdictSchema);
+export async function schema(schemaName: 'plan' | 'verdict'): Promise<ExitCode> {
+  const schema =
+    schemaName === 'plan' ? planJsonSchema(await loadCatalogue()) : z.toJSONSchema(runVerdictSchema);
   stdout.json(schema);
   return EXIT.met;
 }

@@ -11,17 +11,17 @@ import { RunFolder } from '../../store/run-folder.ts';
 import type { RunVerdict } from '../../store/verdict.ts';
 import type { RunLocation } from '../../tui/inspect/runs.ts';
 
-export function runRow({ path, name, started }: RunLocation, links: Links): ResultRow {
-  const row = { name, started, files: links.folder(path) };
+export function runRow({ path, name, startedAt }: RunLocation, links: Links): ResultRow {
+  const row = { name, startedAt, files: links.folder(path) };
   const read = readVerdict(new RunFolder(path).verdict);
-  if (!('verdict' in read)) return { ...row, ...withoutResult(read.missing ? undefined : read.problem) };
+  if (!('verdict' in read)) return { ...row, ...withoutResult(read.isMissing ? undefined : read.problem) };
   const { verdict } = read;
   const [host, size, findings] = [verdict.host, verdict.ops, findingsOf(verdict)];
   return { ...row, page: links.run(path), status: runStatus(verdict), host, size, findings };
 }
 
 export function campaignRow(path: string, name: string, page: string, links: Links): ResultRow {
-  const row = { name, started: parseStartTime(path), files: links.folder(path) };
+  const row = { name, startedAt: parseStartTime(path), files: links.folder(path) };
   try {
     const { report } = readCampaign(path);
     return {

@@ -35,9 +35,9 @@ export class ResultsSite {
       isInside(this.#root, path) ? `/runs/${encodeURIComponent(this.#nameOf(path))}` : undefined,
   };
 
-  constructor(out: string) {
-    this.#resultsFolder = out;
-    this.#root = resolve(out);
+  constructor(resultsFolder: string) {
+    this.#resultsFolder = resultsFolder;
+    this.#root = resolve(resultsFolder);
     this.#runs = findRuns(this.#root);
     this.#campaigns = findCampaigns(this.#root);
   }
@@ -80,8 +80,8 @@ export class ResultsSite {
   }
 
   #fileResource(path: string): SiteResource | undefined {
-    const owner = [...this.#runs.map((run) => run.path), ...this.#campaigns].find((each) =>
-      isInside(each, path),
+    const owner = [...this.#runs.map((run) => run.path), ...this.#campaigns].find((candidate) =>
+      isInside(candidate, path),
     );
     if (owner === undefined || !isWithin(owner, path)) return undefined;
     const stats = statSync(path);

@@ -126,11 +126,11 @@ test.each([
 });
 
 test('faultline serve reports a port that is already in use', async () => {
-  const taken = resultsServer(tmpdir()).listen(0, '127.0.0.1');
-  await once(taken, 'listening');
-  const { port } = taken.address() as AddressInfo;
+  const occupyingServer = resultsServer(tmpdir()).listen(0, '127.0.0.1');
+  await once(occupyingServer, 'listening');
+  const { port } = occupyingServer.address() as AddressInfo;
   const { stderr, exitCode } = await faultlineIn(tmpdir(), 'serve', '--port', String(port));
-  taken.close();
+  occupyingServer.close();
   expect(stderr).toContain(`cannot listen on port ${port}`);
   expect(exitCode).toBe(254);
 });

@@ -17,8 +17,8 @@ const SNIFFED_BYTES = 4096;
 const LOCAL_HOST = /^(localhost|127\.0\.0\.1)(:\d+)?$/;
 
 /** Serves until the process is interrupted. */
-export async function serve(out: string, port: number): Promise<ExitCode> {
-  const server = resultsServer(out).listen(port, '127.0.0.1');
+export async function serve(resultsFolder: string, port: number): Promise<ExitCode> {
+  const server = resultsServer(resultsFolder).listen(port, '127.0.0.1');
   try {
     await once(server, 'listening');
   } catch (error) {
@@ -26,15 +26,17 @@ export async function serve(out: string, port: number): Promise<ExitCode> {
     return EXIT.usage;
   }
   const interrupt = interruption(() => undefined);
-  stdout.line(`serving ${out} at http://127.0.0.1:${(server.address() as AddressInfo).port}/ until Ctrl-C`);
+  stdout.line(
+    `serving ${resultsFolder} at http://127.0.0.1:${(server.address() as AddressInfo).port}/ until Ctrl-C`,
+  );
   await once(interrupt.signal, 'abort');
   interrupt.dispose();
   server.close().closeAllConnections();
   return EXIT.met;
 }
 
-/** Reads `out` again for each request, so new runs appear on reload. */
-export function resultsServer(out: string): Server {
+/** Reads `resultsFolder` again for each request, so new runs appear on reload. */
+export function resultsServer(resultsFolder: string): Server {
   return createServer(({ headers, url = '' }, response) => {
     response.setHeader('x-content-type-options', 'nosniff');
     const send = (status: number, type: string, body: string): void =>
@@ -42,7 +44,7 @@ export function resultsServer(out: string): Server {
     if (!LOCAL_HOST.test(headers.host ?? ''))
       return send(403, PLAIN_TEXT_TYPE, 'open this page at 127.0.0.1 or localhost');
     const respond = async (): Promise<void> => {
-      const found = await new ResultsSite(out).get(url.split('?', 1)[0]!);
+      const found = await new ResultsSite(resultsFolder).get(url.split('?', 1)[0]!);
       if (found === undefined) send(404, PLAIN_TEXT_TYPE, 'no such run, campaign or file');
       else if ('page' in found) send(200, 'text/html; charset=utf-8', found.page);
       else await sendFile(found.file, response);

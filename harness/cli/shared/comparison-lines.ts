@@ -8,7 +8,7 @@ export function comparisonLines(
   earlier: string,
 ): readonly string[] {
   if (isExact) return [`the same ${plural(steps, 'step')} and the same bytes as ${earlier} (hash ${hash})`];
-  const where =
+  const differenceLines =
     difference === null
       ? [`not exact: the schedule or the bytes written differ from ${earlier}`]
       : [
@@ -20,7 +20,7 @@ export function comparisonLines(
     variables.length > 0
       ? `These environment variables differ: ${elideMiddle(variables.join(', '))}`
       : 'An input differs: a program, a library, a file that it reads, the kernel or the processor.';
-  return [...where, cause];
+  return [...differenceLines, cause];
 }
 
 function stepText(step: LoggedStep | null): string {

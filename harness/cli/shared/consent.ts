@@ -43,8 +43,11 @@ function describeRunEffects(fields: PlanProgramFields): readonly string[] {
     client.program,
     ...Object.values(faults).flatMap((fault) => Object.values(fault ?? {})),
   ];
-  const running = (where: string, commands: readonly (readonly string[] | undefined)[]): readonly string[] =>
-    commands.flatMap((words) => (words === undefined ? [] : `it runs on ${where}: ${words.join(' ')}`));
+  const running = (
+    location: string,
+    commands: readonly (readonly string[] | undefined)[],
+  ): readonly string[] =>
+    commands.flatMap((words) => (words === undefined ? [] : `it runs on ${location}: ${words.join(' ')}`));
   const machines = machinesOf(fields).map((machine) => machine.ssh);
   return [
     at === undefined

@@ -6,7 +6,7 @@ import { plural } from '../../words/text.ts';
 import { stderr } from '../output.ts';
 
 /** For how long holds are shrunk after the last seed, in ms. */
-export const SHRINK_BUDGET = 60_000;
+export const SHRINK_BUDGET_MS = 60_000;
 const LOG_EVERY_MS = 10_000;
 
 export function withShrinkStatus<Result>(
@@ -19,6 +19,6 @@ export function withShrinkStatus<Result>(
   ).finally(status.clear);
 }
 
-export function shrunkLines({ held, isMinimal }: HoldExplanation): readonly string[] {
+export function shrunkHoldLines({ held, isMinimal }: HoldExplanation): readonly string[] {
   return held.length === 0 ? ['The failure needs no holds.'] : holdLines(held, isMinimal);
 }

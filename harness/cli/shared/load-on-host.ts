@@ -39,9 +39,9 @@ export async function loadOnBestHost(
   );
   if (host === undefined) return own;
   const exact = loadPlan(file, { ...overrides, host, seed: plan.seed }, catalogue);
-  const why = 'plan' in exact ? whyUnfit(exact.plan, catalogue) : exact.problems[0]!.message;
-  if (why === undefined && 'plan' in exact) return { ...own, plan: exact.plan, fallback: plan.host };
-  return { ...own, whyRealTime: `host ${host} cannot run this plan: ${why}` };
+  const reason = 'plan' in exact ? whyUnfit(exact.plan, catalogue) : exact.problems[0]!.message;
+  if (reason === undefined && 'plan' in exact) return { ...own, plan: exact.plan, fallback: plan.host };
+  return { ...own, whyRealTime: `host ${host} cannot run this plan: ${reason}` };
 }
 
 /**
@@ -49,12 +49,12 @@ export async function loadOnBestHost(
  * other plans unchanged.
  */
 export async function withLockstepMessages(
-  hosted: HostedPlan,
+  hostedPlan: HostedPlan,
   overrides: Overrides,
 ): Promise<HostedPlan | undefined> {
-  const { file, plan } = hosted;
-  if (trialOf(plan).isDeterministic || hosts[plan.host].runs !== 'maelstrom') return hosted;
-  if (process.platform !== 'linux') return hosted;
+  const { file, plan } = hostedPlan;
+  if (trialOf(plan).isDeterministic || hosts[plan.host].runs !== 'maelstrom') return hostedPlan;
+  if (process.platform !== 'linux') return hostedPlan;
   const set = [...(overrides.set ?? []), 'network.lockstep=true'];
   return loadHostedPlan(file, { ...overrides, set, seed: plan.seed });
 }

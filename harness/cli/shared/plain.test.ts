@@ -100,24 +100,24 @@ test.each<[Parameters<typeof describeNemesis>[0], string]>([
 );
 
 test('the line for the end of a fault includes its observed effect', () => {
-  const told = (f: string, value: Op['value']): string | undefined =>
+  const describeOp = (f: string, value: Op['value']): string | undefined =>
     describeFault(op({ f, value: value ?? null }));
-  expect(told('packet.stop', { observed: true, evidence: { offered: 5, mangled: 1234 } })).toBe(
+  expect(describeOp('packet.stop', { observed: true, evidence: { offered: 5, mangled: 1234 } })).toBe(
     '▲ packet over (1,234 messages hit)',
   );
   expect(
-    told('disk.stop', {
+    describeOp('disk.stop', {
       observed: true,
       evidence: {
         disks: { n1: { syncs: 3, slowed: 0, failed: 3 }, n2: { syncs: 4, slowed: 0, failed: 1 } },
       },
     }),
   ).toBe('▲ disk over (of 7 syncs 0 slowed, 4 failed)');
-  expect(told('disk.stop', { observed: false, idle: true, evidence: {} })).toBe(
+  expect(describeOp('disk.stop', { observed: false, idle: true, evidence: {} })).toBe(
     '▲ disk over; it had nothing to affect',
   );
   expect(
-    told('flip.stop', {
+    describeOp('flip.stop', {
       observed: true,
       evidence: {
         places: { n1: { file: 'log', offset: 77 }, n2: null },

@@ -83,12 +83,12 @@ export function plainPrinter(
         return;
       case 'violation': {
         const { checker, key, index, description } = event.violation;
-        const named = key === '' ? '' : ` on key ${JSON.stringify(key)}`;
-        const what =
+        const keySuffix = key === '' ? '' : ` on key ${JSON.stringify(key)}`;
+        const violationLabel =
           checker !== 'linearizable'
             ? `${checker === 'invariants' ? 'broken invariant, ' : ''}${elideMiddle(description)} (op ${index})`
-            : `violation${named}: no valid order allows ${elideMiddle(description)} (op ${index})`;
-        const text = `✗ ${what}${event.stops ? '; ending the run' : ''}`;
+            : `violation${keySuffix}: no valid order allows ${elideMiddle(description)} (op ${index})`;
+        const text = `✗ ${violationLabel}${event.stops ? '; ending the run' : ''}`;
         write(withTimestamp(event.ms, chalk.red(printableLine(text))));
         return;
       }

@@ -28,12 +28,12 @@ const DEFAULT_PLAN_NAMES = ['faultline', 'plan'];
 
 /** Returns the plan files, or prints an error and returns undefined if there are none. */
 export function filesOfPlans(
-  asked: readonly string[],
-  usual = DEFAULT_PLAN_NAMES,
+  planArguments: readonly string[],
+  defaultNames = DEFAULT_PLAN_NAMES,
 ): readonly string[] | undefined {
-  const files = findPlans(asked, usual);
+  const files = findPlans(planArguments, defaultNames);
   if (files.length > 0) return files;
-  const names = usual.map((name) => `${name}.yaml`).join(', ');
+  const names = defaultNames.map((name) => `${name}.yaml`).join(', ');
   printError(
     `no plan here: looked for ${names} and plans/. Try "faultline run raft-kv" for a built-in plan, "faultline list plans" to list them, or "faultline init demo" to create one`,
   );
@@ -41,12 +41,15 @@ export function filesOfPlans(
 }
 
 /** Like `filesOfPlans`, for commands that take exactly one plan. */
-export function fileOfPlan(asked: string | undefined, usual = DEFAULT_PLAN_NAMES): string | undefined {
-  const files = filesOfPlans(asked === undefined ? [] : [asked], usual);
+export function fileOfPlan(
+  planArgument: string | undefined,
+  defaultNames = DEFAULT_PLAN_NAMES,
+): string | undefined {
+  const files = filesOfPlans(planArgument === undefined ? [] : [planArgument], defaultNames);
   if (files === undefined || files.length === 1) return files?.[0];
-  const some = files.slice(0, 3).join(', ');
+  const examples = files.slice(0, 3).join(', ');
   printError(
-    `this command takes one plan, but there are ${files.length}: name one of ${some}${files.length > 3 ? ', …' : ''}`,
+    `this command takes one plan, but there are ${files.length}: name one of ${examples}${files.length > 3 ? ', …' : ''}`,
   );
   return undefined;
 }

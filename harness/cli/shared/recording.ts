@@ -86,17 +86,17 @@ export async function openCommandSeed(path: string): Promise<OpenedCommand | und
   return { folder, command, summary, findings: outcomeOf(ended, command.settings.timeout, true).findings };
 }
 
-/** Returns the finding with the signature `asked`, or by default the first. */
+/** Returns the finding with the signature `requestedSignature`, or by default the first. */
 export function chosenFinding(
   path: string,
   findings: readonly Finding[],
-  asked?: string,
+  requestedSignature?: string,
 ): Finding | undefined {
   if (findings.length === 0)
     return printRefusal(`${path} has no finding; pass the folder of a run that failed`);
   const signatures = findings.map(signatureOf);
   return (
-    findings[asked === undefined ? 0 : signatures.indexOf(asked)] ??
+    findings[requestedSignature === undefined ? 0 : signatures.indexOf(requestedSignature)] ??
     printRefusal(`--finding: the run has no such finding; it has ${signatures.map(shellWord).join(', ')}`)
   );
 }

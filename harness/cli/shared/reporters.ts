@@ -19,19 +19,19 @@ export function whyUnwritable(reporters: readonly Reporter[]): string | undefine
     try {
       tryWriting(reporter.file);
     } catch (error) {
-      const why = error instanceof Error ? error.message : String(error);
-      return `--reporter junit=${reporter.file} cannot be written: ${why}; choose another file. Nothing was started`;
+      const reason = error instanceof Error ? error.message : String(error);
+      return `--reporter junit=${reporter.file} cannot be written: ${reason}; choose another file. Nothing was started`;
     }
   }
   return undefined;
 }
 
-/** Writes every report. GitHub annotations go to `out`. Throws on file system errors. */
+/** Writes every report. GitHub annotations go to `output`. Throws on file system errors. */
 export function report(
   reporters: readonly Reporter[],
   cases: readonly TestCase[],
   started: Date,
-  out: Output,
+  output: Output,
 ): void {
   for (const reporter of reporters) {
     if (reporter.kind === 'junit') {
@@ -39,7 +39,7 @@ export function report(
       writeFileSync(reporter.file, junitXml(cases, started));
       continue;
     }
-    out.commands(annotationCommands(cases));
+    output.commands(annotationCommands(cases));
     // GitHub Actions sets this variable for each step.
     const file = process.env['GITHUB_STEP_SUMMARY'];
     if (file !== undefined && file !== '') appendFileSync(file, stepSummary(cases));

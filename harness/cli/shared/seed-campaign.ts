@@ -13,7 +13,7 @@ import type { SeedOptions } from './seed-options.ts';
 export interface Campaign<Run extends SeedRun> extends Readonly<Counts> {
   readonly verdict: Verdict;
   /** Why the runs tested too little. */
-  readonly inconclusive: string | undefined;
+  readonly inconclusiveReason: string | undefined;
   readonly groups: readonly FindingGroup<Run>[];
   /** The unknown run with the lowest seed, and its cause. */
   readonly firstUnknown: string | undefined;
@@ -22,8 +22,8 @@ export interface Campaign<Run extends SeedRun> extends Readonly<Counts> {
   readonly total: number;
   /** What the command calls one run. */
   readonly unit: 'seed' | 'run';
-  readonly interrupted: boolean;
-  readonly started: Date;
+  readonly wasInterrupted: boolean;
+  readonly startedAt: Date;
   readonly elapsedMs: number;
 }
 
@@ -37,7 +37,7 @@ interface RunEvent<Run extends SeedRun> {
 }
 
 interface CampaignHooks<Run extends SeedRun> extends Pick<Campaign<Run>, 'unit'> {
-  readonly known: KnownSignatures;
+  readonly knownSignatures: KnownSignatures;
   readonly signal: AbortSignal;
   readonly onRun: (run: Run, event: RunEvent<Run>) => void;
 }
@@ -47,7 +47,7 @@ const LOG_EVERY_MS = 10_000;
 export async function runCampaign<Run extends SeedRun>(
   engine: Engine<Run>,
   options: SeedOptions,
-  { unit, known, signal, onRun }: CampaignHooks<Run>,
+  { unit, knownSignatures, signal, onRun }: CampaignHooks<Run>,
 ): Promise<Campaign<Run>> {
   const {
     seed: firstSeed = 1,
@@ -57,8 +57,8 @@ export async function runCampaign<Run extends SeedRun>(
     maxUnknown = MAX_UNKNOWN_FRACTION,
   } = options;
   const total = engine.tests.length * seeds;
-  const [started, start] = [new Date(), performance.now()];
-  const groups = new FindingGroups<Run>(known);
+  const [startedAt, start] = [new Date(), performance.now()];
+  const groups = new FindingGroups<Run>(knownSignatures);
   let unknown: Run | undefined;
   const status = statusLine(stderr, { logEveryMs: LOG_EVERY_MS });
   // A single run may print its output as it appears, which a status line would garble.
@@ -74,7 +74,7 @@ export async function runCampaign<Run extends SeedRun>(
     seeds,
     jobs,
     failFast,
-    known,
+    knownSignatures,
     maxUnknown,
     signal,
     onRun(run, result, counts) {
@@ -84,22 +84,22 @@ export async function runCampaign<Run extends SeedRun>(
     },
   }).finally(status.clear);
   const tested = gateCounts(counts);
-  const why =
+  const reason =
     tested.seeds === 0 && !signal.aborted
       ? 'no test ran, so nothing was tested'
       : whyInconclusive(tested, maxUnknown);
   return {
     ...counts,
     verdict: verdictOfSeeds(tested, maxUnknown),
-    inconclusive: why?.replace(/\bseed/, unit),
-    groups: groups.sorted,
+    inconclusiveReason: reason?.replace(/\bseed/, unit),
+    groups: groups.sortedGroups,
     firstUnknown:
       unknown && `seed ${unknown.seed}${unit === 'run' ? ` of ${unknown.test}` : ''}: ${unknown.reason}`,
     maxUnknown,
     total,
     unit,
-    interrupted: signal.aborted,
-    started,
+    wasInterrupted: signal.aborted,
+    startedAt,
     elapsedMs: Math.round(performance.now() - start),
   };
 }

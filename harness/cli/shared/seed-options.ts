@@ -95,8 +95,8 @@ export function repeatCommand(
       ? [options[name] ? flag : flag.replace('--', '--no-')]
       : [flag, text];
   });
-  const out = options.out === DEFAULT_OUT ? [] : ['--out', options.out];
-  const words = [...head, '--seed', String(seed), ...settings, ...out, ...tail];
+  const outArgs = options.out === DEFAULT_OUT ? [] : ['--out', options.out];
+  const words = [...head, '--seed', String(seed), ...settings, ...outArgs, ...tail];
   return `faultline ${words.map(shellWord).join(' ')}`;
 }
 

@@ -1,7 +1,7 @@
 /** The verdict of `exec` or `go-test`: its exit code, its reports, and what both say about findings. */
 import chalk from 'chalk';
 import { signatureOf } from '../../findings/finding.ts';
-import { addKnown, readKnown, type KnownSignatures } from '../../findings/known.ts';
+import { addKnownFindings, readKnownSignatures, type KnownSignatures } from '../../findings/known.ts';
 import { findingCase, NO_FAILURE, type TestCase as ReportedCase } from '../../report/test-case.ts';
 import type { SeedFinding, SeedRun, TestCase } from '../../seeds/engine.ts';
 import { lastLines } from '../../seeds/output-file.ts';
@@ -38,39 +38,41 @@ const PROOF_LINES = 30;
 /** Reads the known findings and checks the report files, so that a mistake is found before the first run. */
 export function prepareVerdict(
   options: SeedOptions,
-): { readonly known: KnownSignatures } | { readonly problem: string } {
+): { readonly knownSignatures: KnownSignatures } | { readonly problem: string } {
   const { known: file, updateKnown = false, reporter } = options;
   if (updateKnown && file === undefined) return { problem: '--update-known requires --known FILE' };
   const problem = whyUnwritable(reporter);
   if (problem !== undefined) return { problem };
-  return file === undefined || (updateKnown && !existsSync(file)) ? { known: new Set() } : readKnown(file);
+  return file === undefined || (updateKnown && !existsSync(file))
+    ? { knownSignatures: new Set() }
+    : readKnownSignatures(file);
 }
 
 export function findingText({ summary, place }: SeedFinding): string {
   return place === undefined ? summary : `${place}: ${summary}`;
 }
 
-export function seedList(seeds: readonly number[], most: number): string {
-  return [...seeds.slice(0, most), ...(seeds.length > most ? ['…'] : [])].join(', ');
+export function seedList(seeds: readonly number[], maxCount: number): string {
+  return [...seeds.slice(0, maxCount), ...(seeds.length > maxCount ? ['…'] : [])].join(', ');
 }
 
 export function listedFindings(
   { groups }: Campaign<SeedRun>,
   subject: TestSubject,
 ): readonly ListedFinding[] {
-  return groups.map(({ finding, first, seeds, isKnown }) => ({
+  return groups.map(({ finding, firstCase, seeds, isKnown }) => ({
     signature: signatureOf(finding),
     summary: findingText(finding),
     known: isKnown,
     seeds,
-    output: subject.outputOf(first),
-    repeat: subject.repeatOf(first),
+    output: subject.outputOf(firstCase),
+    repeat: subject.repeatOf(firstCase),
   }));
 }
 
 /** Returns the lines about known findings, unknown runs and what was not tested. */
 export function caveatLines(campaign: Campaign<SeedRun>, { notes }: TestSubject): readonly string[] {
-  const { groups, unknown, unit, firstUnknown, inconclusive, maxUnknown } = campaign;
+  const { groups, unknown, unit, firstUnknown, inconclusiveReason, maxUnknown } = campaign;
   const tolerance = `${Number((100 * maxUnknown).toFixed(2))}% of the ${unit}s may be unknown (--max-unknown)`;
   return [
     ...groups
@@ -85,7 +87,9 @@ export function caveatLines(campaign: Campaign<SeedRun>, { notes }: TestSubject)
           `${plural(unknown, unit)} ${unknown === 1 ? 'was' : 'were'} unknown, such as ${firstUnknown}`,
           `At most ${tolerance}.`,
         ]),
-    ...(inconclusive === undefined || campaign.total === 1 ? [] : [`No verdict: ${inconclusive}.`]),
+    ...(inconclusiveReason === undefined || campaign.total === 1
+      ? []
+      : [`No verdict: ${inconclusiveReason}.`]),
   ];
 }
 
@@ -98,16 +102,16 @@ export function finishCampaign(
   const output = humanOutput(options.json);
   if (options.updateKnown === true && options.known !== undefined) {
     const findings = uniqueBySignature(campaign).filter(({ isKnown }) => !isKnown);
-    const added = addKnown(
+    const added = addKnownFindings(
       options.known,
       findings.map(({ finding }) => finding),
     );
     output.line(`added ${plural(added, 'finding')} to ${options.known}`);
   }
   if (options.reporter.length > 0)
-    report(options.reporter, reportedCases(campaign, subject), campaign.started, output);
+    report(options.reporter, reportedCases(campaign, subject), campaign.startedAt, output);
   if (campaign.verdict === 'invalid') return EXIT.violated;
-  return campaign.interrupted ? EXIT.interrupted : campaign.verdict === 'valid' ? EXIT.met : EXIT.unknown;
+  return campaign.wasInterrupted ? EXIT.interrupted : campaign.verdict === 'valid' ? EXIT.met : EXIT.unknown;
 }
 
 /** Returns one group for each signature. */
@@ -118,21 +122,21 @@ function uniqueBySignature({ groups }: Campaign<SeedRun>): Campaign<SeedRun>['gr
 
 /** One test case for each finding, and one that says whether enough was tested. */
 function reportedCases(campaign: Campaign<SeedRun>, subject: TestSubject): readonly ReportedCase[] {
-  const { runs, passed, unit, interrupted, inconclusive, elapsedMs } = campaign;
+  const { runs, passed, unit, wasInterrupted, inconclusiveReason, elapsedMs } = campaign;
   const place = { file: subject.name, suite: subject.name };
-  const findings = uniqueBySignature(campaign).map(({ finding, first, seeds, isKnown }) => {
-    const file = subject.outputOf(first);
+  const findings = uniqueBySignature(campaign).map(({ finding, firstCase, seeds, isKnown }) => {
+    const file = subject.outputOf(firstCase);
     const failure = {
       reasons: [findingText(finding), `in ${plural(seeds.length, 'seed')}: ${seedList(seeds, 10)}`],
       proof: lastLines(file, PROOF_LINES),
-      commands: [subject.repeatOf(first)],
+      commands: [subject.repeatOf(firstCase)],
       folder: file,
     };
-    return findingCase(finding, { ...place, seed: first.seed, isKnown, failure });
+    return findingCase(finding, { ...place, seed: firstCase.seed, isKnown, failure });
   });
-  const problem = interrupted ? 'interrupted' : inconclusive;
+  const problem = wasInterrupted ? 'interrupted' : inconclusiveReason;
   const reasons = [...(problem === undefined ? [] : [problem]), ...subject.notes];
-  const whole: ReportedCase = {
+  const wholeCase: ReportedCase = {
     ...place,
     name: `enough ${unit}s are conclusive`,
     status: problem === undefined ? 'met' : 'unknown',
@@ -143,5 +147,5 @@ function reportedCases(campaign: Campaign<SeedRun>, subject: TestSubject): reado
     },
     seconds: elapsedMs / 1000,
   };
-  return [...findings, whole];
+  return [...findings, wholeCase];
 }

@@ -10,7 +10,7 @@ import type { ReportedRun } from '../../report/outcome.ts';
 import { shellWord } from '../../words/shell-words.ts';
 import type { LoadedPlan } from './plans.ts';
 
-type ShardCompletion = Pick<ShardRecord, 'interrupted'> & { readonly started: Date };
+type ShardCompletion = Pick<ShardRecord, 'interrupted'> & { readonly startedAt: Date };
 
 interface ExplorationOptions {
   readonly out: string;
@@ -27,7 +27,7 @@ export function recordRuns(
   plans: readonly LoadedPlan[],
   runs: readonly ReportedRun[],
   options: { readonly out: string; readonly repeat: number; readonly known: KnownSignatures },
-  { started, interrupted }: ShardCompletion,
+  { startedAt, interrupted }: ShardCompletion,
 ): string {
   const { out } = options;
   const file = saveShard(out, {
@@ -38,7 +38,7 @@ export function recordRuns(
       options: { repeat: options.repeat, ...knownOption(options.known) },
     }),
     shard: shard.index,
-    started: started.toISOString(),
+    started: startedAt.toISOString(),
     interrupted,
     runs: runs.map(({ file, plan, seed, round, wasRun, seconds, folder, verdict, failure }) => ({
       file,
@@ -57,10 +57,10 @@ export function recordRuns(
 
 export function recordExploration(
   shard: Shard,
-  plan: LoadedPlan & { readonly known: KnownSignatures },
+  plan: LoadedPlan & { readonly knownSignatures: KnownSignatures },
   report: ExplorationReport,
   options: ExplorationOptions,
-  { started, interrupted }: ShardCompletion,
+  { startedAt, interrupted }: ShardCompletion,
 ): string {
   const { out, steer, keepGoing = false, for: time, variant } = options;
   const file = saveShard(out, {
@@ -78,11 +78,11 @@ export function recordExploration(
             .map((pair) => pair.join('='))
             .sort(),
         }),
-        ...knownOption(plan.known),
+        ...knownOption(plan.knownSignatures),
       },
     }),
     shard: shard.index,
-    started: started.toISOString(),
+    started: startedAt.toISOString(),
     interrupted,
     exploration: relocateReport(report, (path) => relative(resolve(out), resolve(path))),
   });
@@ -90,14 +90,14 @@ export function recordExploration(
 }
 
 /** Compares the signatures instead of the file's path, which may differ between machines. */
-function knownOption(known: KnownSignatures): { readonly known?: string[] } {
-  return known.size === 0 ? {} : { known: [...known].sort() };
+function knownOption(knownSignatures: KnownSignatures): { readonly known?: string[] } {
+  return knownSignatures.size === 0 ? {} : { known: [...knownSignatures].sort() };
 }
 
 function textOf({ file, plan }: { readonly file: string; readonly plan: Plan }) {
   return campaignPlan(plan, resolve(dirname(file)));
 }
 
-function shardSavedText(shard: Shard, out: string, file: string): string {
-  return `shard ${shardName(shard)}: ${file}; collect ${shellWord(out)} from every shard, then run: faultline merge FOLDER...`;
+function shardSavedText(shard: Shard, resultsFolder: string, file: string): string {
+  return `shard ${shardName(shard)}: ${file}; collect ${shellWord(resultsFolder)} from every shard, then run: faultline merge FOLDER...`;
 }

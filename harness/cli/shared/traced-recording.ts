@@ -8,8 +8,8 @@ import { isCommandFolder } from '../../seeds/saved-command.ts';
 import { findRunFolder } from '../../store/run-folder.ts';
 import { openCommandSeed, openPlanRun } from './recording.ts';
 
-/** Replays go into `out`. Throws `SetupError`, or returns undefined after printing the reason. */
-export async function openRecording(path: string, out: string): Promise<Recording | undefined> {
+/** Replays go into `resultsFolder`. Throws `SetupError`, or returns undefined after printing the reason. */
+export async function openRecording(path: string, resultsFolder: string): Promise<Recording | undefined> {
   const run = findRunFolder(path);
   // The shrunk run of a seed is a folder in that of the seed.
   const seed =
@@ -25,7 +25,7 @@ export async function openRecording(path: string, out: string): Promise<Recordin
         ? `${path} has no readable lockstep.json`
         : `${path} was not recorded under the tracer; a program's plan needs --host lockstep, and a simulation can run under "node --inspect-brk"`,
     );
-  const place = { folder: realpathSync(run?.path ?? path), summary, out };
+  const place = { folder: realpathSync(run?.path ?? path), summary, resultsFolder };
   if (seed === undefined)
     return openPlanRun(path, {}).then((opened) => opened && planRecording(opened.plan, place));
   return openCommandSeed(seed).then(

@@ -14,8 +14,8 @@ interface VerdictWithFindings extends Partial<Pick<RunVerdict, 'findings' | 'exp
 }
 
 /** If the verdict is unknown because a checker threw, prints the error and returns its exit code. */
-export function exitCodeForVerdict(decided: VerdictWithFindings): ExitCode {
-  const { verdict, checks, met = verdict === 'valid' } = decided;
+export function exitCodeForVerdict(verdictWithFindings: VerdictWithFindings): ExitCode {
+  const { verdict, checks, met = verdict === 'valid' } = verdictWithFindings;
   const failure = verdict === 'unknown' ? firstCheckCrash(checks) : undefined;
   if (failure !== undefined) {
     const { line, exit } = failureOf(failure);
@@ -24,7 +24,7 @@ export function exitCodeForVerdict(decided: VerdictWithFindings): ExitCode {
   }
   return met
     ? EXIT.met
-    : verdict === 'unknown' || hasOnlyKnownFindings(decided)
+    : verdict === 'unknown' || hasOnlyKnownFindings(verdictWithFindings)
       ? EXIT.unknown
       : EXIT.violated;
 }

@@ -15,16 +15,16 @@ export function nonCourseFaultLines(
   const reorders =
     (network?.reorder ?? 0) > 0 || faults.some((one) => one.fault === 'packet' && one.reorder > 0);
   const stalls = faults.some((one) => one.fault === 'partition' && one.mode === 'stall');
-  const beyond = [
+  const extraFaults = [
     ...(duplicates ? ['duplicate a message'] : []),
     ...(stalls ? ['deliver a message that a partition has blocked'] : []),
     ...(protocol === 'labrpc' && reorders ? ['delay a request by more than 27 ms'] : []),
     ...(has('pause') ? ['pause a server'] : []),
     ...(protocol === 'maelstrom' && has('crash') ? ['crash a server'] : []),
   ];
-  if (beyond.length === 0) return [];
+  if (extraFaults.length === 0) return [];
   const tests = protocol === 'labrpc' ? "the course's tests" : 'the Gossip Glomers challenges';
   return [
-    `this case ${isMinimal ? 'needs' : 'may need'} more than ${tests} do: they never ${beyond.join(' or ')}`,
+    `this case ${isMinimal ? 'needs' : 'may need'} more than ${tests} do: they never ${extraFaults.join(' or ')}`,
   ];
 }

@@ -22,7 +22,7 @@ const COLUMNS = [
 ] as const satisfies readonly (keyof PlanSize)[];
 
 /** The maximum number of operations and faults to list. A longer list would push the verdict off the screen. */
-const MAX_LISTED = 30;
+const MAX_LISTED_EVENTS = 30;
 
 export interface ShrunkRun {
   readonly report: ShrinkReport;
@@ -90,7 +90,7 @@ function planLines({ workload, schedule = [] }: Plan, isMinimal: boolean): reado
       'operations and faults are still generated from the seed: there are too many to list, or the listed form does not fail',
     ];
   }
-  if (workload.operations.length + schedule.length > MAX_LISTED) {
+  if (workload.operations.length + schedule.length > MAX_LISTED_EVENTS) {
     const [ops, faults] = [plural(workload.operations.length, 'operation'), plural(schedule.length, 'fault')];
     return [`the ${ops} and ${faults} are listed in plan.yaml in the run folder`];
   }

@@ -100,10 +100,10 @@ describe('shrink', () => {
     ['a missing run', ['shrink', 'nowhere'], 'neither a run folder nor a plan'],
     ['a budget without a unit', ['shrink', 'small.yaml', '--budget', '60'], 'did you mean `60s`?'],
     ['an invalid plan', ['shrink', 'small.yaml', '--seed', 'x'], '--seed x'],
-  ])('shrink exits with 254 for %s', async (_, args, said) => {
+  ])('shrink exits with 254 for %s', async (_, args, expectedMessage) => {
     plan(RANDOM_PLAN);
     const run = await faultline(...args);
-    expect(run.stderr).toContain(said);
+    expect(run.stderr).toContain(expectedMessage);
     expect(run.exitCode).toBe(254);
   });
 });
@@ -163,11 +163,11 @@ describe('replay', () => {
   test.each([
     ['an unknown host', ['--host', 'netns'], 'netns'],
     ['an invalid number of repetitions', ['-n', '0'], 'expected an integer from 1'],
-  ])('replay rejects %s before anything starts', async (_, args, said) => {
+  ])('replay rejects %s before anything starts', async (_, args, expectedMessage) => {
     await faultline('run', plan(SCRIPTED_PLAN));
     const before = readlinkSync(join(folder, 'results', 'latest'));
     const refused = await faultline('replay', latestRunPath(), ...args);
-    expect(refused.stderr).toContain(said);
+    expect(refused.stderr).toContain(expectedMessage);
     expect(refused.exitCode).toBe(254);
     expect(readlinkSync(join(folder, 'results', 'latest'))).toBe(before);
   });

@@ -6,7 +6,7 @@ import { hosts, isSimulator, runsPrograms } from '../../hosts/registry.ts';
 import { defaultHost } from '../../plan/host-of.ts';
 import { findPlans, parseDuration, type Catalogue, type Overrides, type Plan } from '../../plan/index.ts';
 import { systemEntryOf } from '../../explore/space.ts';
-import { recordShrunk, type RecordedShrink } from '../../shrink/record.ts';
+import { recordShrunkRun, type RecordedShrink } from '../../shrink/record.ts';
 import type { Progress } from '../../shrink/search.ts';
 import { FINDING_SHRINK_LIMITS, shrinkRun } from '../../shrink/shrink.ts';
 import { trialOf } from '../../trial/index.ts';
@@ -67,12 +67,12 @@ export async function shrink(path: string, options: ShrinkCliOptions): Promise<E
     return EXIT.usage;
   }
   const recorded = recordedFindings(path);
-  const asked = options.finding;
-  if (asked !== undefined && recorded.length > 0 && !recorded.includes(asked)) {
+  const requestedSignature = options.finding;
+  if (requestedSignature !== undefined && recorded.length > 0 && !recorded.includes(requestedSignature)) {
     printError(`--finding: the run has no such finding; it has ${recorded.map(shellWord).join(', ')}`);
     return EXIT.usage;
   }
-  const signature = asked ?? recorded[0];
+  const signature = requestedSignature ?? recorded[0];
   const scripted = await shrinkSql(
     findRunFolder(path),
     signature,
@@ -154,7 +154,7 @@ async function shrinkSql(
 /** Shrinks a failing run that `explore` has recorded, on the host that found the failure. */
 export const shrinkRecordedFailure: ShrinkFound = async (
   folder,
-  { signature, out, signal, write, verbose },
+  { signature, resultsFolder, signal, write, verbose },
 ) => {
   const { plan: file } = new RunFolder(folder);
   const loaded = await loadPlans([file], {});
@@ -172,7 +172,7 @@ export const shrinkRecordedFailure: ShrinkFound = async (
   const result = await shrinkFirstFailing([plan], {
     signature,
     catalogue,
-    out,
+    out: resultsFolder,
     budget,
     confirmations,
     signal,
@@ -189,14 +189,14 @@ export const shrinkRecordedFailure: ShrinkFound = async (
  * Returns the plans to try in order: the deterministic one, then the real-time one if the failure may need real time.
  */
 async function plansToTry(
-  hosted: HostedPlan,
+  hostedPlan: HostedPlan,
   overrides: Overrides,
   isRun: boolean,
 ): Promise<readonly Plan[] | undefined> {
-  const { plan, fallback } = hosted;
+  const { plan, fallback } = hostedPlan;
   if (fallback !== undefined) return [plan, { ...plan, host: fallback }];
-  const exact = overrides.host === undefined ? await withLockstepMessages(hosted, overrides) : hosted;
-  return exact && (exact !== hosted && isRun ? [exact.plan, plan] : [exact.plan]);
+  const exact = overrides.host === undefined ? await withLockstepMessages(hostedPlan, overrides) : hostedPlan;
+  return exact && (exact !== hostedPlan && isRun ? [exact.plan, plan] : [exact.plan]);
 }
 
 /** A script reproduces only the violation of an isolation level. */
@@ -230,13 +230,19 @@ async function shrinkFirstFailing(
     const reproduce = (folder: string): readonly string[] => followUpLines(folder, plan, catalogue);
     const shrunk = await shrinkRun(
       signature === undefined ? plan : { ...plan, expectedFindings: [signature] },
-      { ...options, isStrict: index < plans.length - 1, keep: { out, reproduce } },
+      { ...options, isStrict: index < plans.length - 1, keepFolder: { resultsFolder: out, reproduce } },
     );
     if (shrunk === undefined) continue;
     if (runsPrograms(plan.host) && confirmations > 0 && !signal.aborted)
       write(`running the result ${plural(confirmations, 'time')} in real time …`);
-    const recorded = await recordShrunk(shrunk, { out, reproduce, signal, catalogue, confirmations });
-    return { ...recorded, plan: shrunk.smallest.plan };
+    const recorded = await recordShrunkRun(shrunk, {
+      resultsFolder: out,
+      reproduce,
+      signal,
+      catalogue,
+      confirmations,
+    });
+    return { ...recorded, plan: shrunk.smallestRun.plan };
   }
   return undefined;
 }
@@ -271,10 +277,10 @@ function pathOf(folder: string): string {
 function progressPrinter(): { show(progress: Progress): void; end(): void } {
   const status = statusLine(stderr, { logEveryMs: PROGRESS_LOG_INTERVAL_MS });
   return {
-    show: ({ pass, size, tried }) =>
+    show: ({ passName, size, attemptCount }) =>
       status.show((elapsed) => {
         const left = `${plural(size.nodes, 'node')}, ${plural(size.faults, 'fault')}, ${plural(size.ops, 'op')}`;
-        return `${milliseconds(elapsed)}  ${left} · ${count(tried)} tried · ${pass}`;
+        return `${milliseconds(elapsed)}  ${left} · ${count(attemptCount)} tried · ${passName}`;
       }),
     end: status.clear,
   };

@@ -24,11 +24,11 @@ export async function isolation(database: string, options: SqlCliOptions): Promi
 }
 
 function tableLines(release: string, levels: readonly LevelRow[]): readonly string[] {
-  const about = new Map(ANOMALY_PROBES.map((probe) => [probe.anomaly, probe.about]));
-  const header = [printableLine(release), ...about.keys()];
+  const descriptions = new Map(ANOMALY_PROBES.map((probe) => [probe.anomaly, probe.description]));
+  const header = [printableLine(release), ...descriptions.keys()];
   const rows = levels.map(({ level, anomalies }) => [
     level,
-    ...[...about.keys()].map((name) => CELL_SYMBOLS[anomalies[name]!]),
+    ...[...descriptions.keys()].map((name) => CELL_SYMBOLS[anomalies[name]!]),
   ]);
   const widths = header.map((_, column) => Math.max(...[header, ...rows].map((row) => row[column]!.length)));
   const line = (row: readonly string[]): string =>
@@ -41,7 +41,7 @@ function tableLines(release: string, levels: readonly LevelRow[]): readonly stri
     ...rows.map(line),
     '',
     chalk.dim('✓ prevented   ✗ occurred   R/O prevented only in transactions that do not write'),
-    ...[...about].map(([name, text]) => chalk.dim(`${name.padEnd(9)} ${text}`)),
+    ...[...descriptions].map(([name, text]) => chalk.dim(`${name.padEnd(9)} ${text}`)),
   ];
 }
 

@@ -42,7 +42,7 @@ interface StoreOptions {
 export function smallStore({ isBuggy = false, plan, system, files }: StoreOptions = {}) {
   const folder = mkdtempSync(join(tmpdir(), 'faultline-store-'));
   onTestFinished(() => rmSync(folder, { recursive: true }));
-  const whole = {
+  const fullPlan = {
     system: {
       nodes: 1,
       command: [process.execPath, join(folder, 'server.mjs'), '{ip}', isBuggy ? 'careless' : 'careful'],
@@ -59,7 +59,7 @@ export function smallStore({ isBuggy = false, plan, system, files }: StoreOption
     time: '3s',
     ...plan,
   };
-  const all = { 'server.mjs': SERVER_SOURCE, 'plan.yaml': JSON.stringify(whole), ...files };
+  const all = { 'server.mjs': SERVER_SOURCE, 'plan.yaml': JSON.stringify(fullPlan), ...files };
   for (const [name, text] of Object.entries(all)) writeFileSync(join(folder, name), text);
   return (...args: string[]) =>
     execa(process.execPath, [CLI_PATH, ...args], {

@@ -46,7 +46,7 @@ run not found.`,
 const splitList = (text: string): string[] => text.split(',').map((word) => word.trim());
 
 function toKind(word: string): Kind {
-  const kind = KINDS.find((each) => word === each || word === `${each}s`);
+  const kind = KINDS.find((candidate) => word === candidate || word === `${candidate}s`);
   if (kind === undefined) throw new InvalidArgumentError(`expected ${KINDS.join(', ')}`);
   return kind;
 }

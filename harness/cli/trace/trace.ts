@@ -4,7 +4,7 @@ import { setImmediate } from 'node:timers/promises';
 import { CLIENTS } from '../../../nemesis/host.ts';
 import type { Recording } from '../../debug/recording.ts';
 import { createScratch } from '../../debug/scratch.ts';
-import { DEFAULT_KINDS, inOrder, type Kind, type TraceEvent } from '../../debug/timeline/event.ts';
+import { DEFAULT_KINDS, mergeByTime, type Kind, type TraceEvent } from '../../debug/timeline/event.ts';
 import { dumpEvents, historyEvents, holdEvents, logEvents } from '../../debug/timeline/recorded.ts';
 import { replayedEvents } from '../../debug/timeline/replayed.ts';
 import { compareRuns } from '../../hosts/lockstep/index.ts';
@@ -50,7 +50,7 @@ export async function trace(path: string, options: TraceOptions): Promise<ExitCo
     throw new SetupError(`the run has no node ${unknown}; its nodes are ${nodes.join(', ')}`);
   const width = Math.max(0, ...nodes.map(({ length }) => length));
   const print = (sources: readonly Iterable<TraceEvent>[], signal?: AbortSignal): Promise<void> =>
-    printEvents(inOrder(sources), { ...options, kind: kinds }, width, signal);
+    printEvents(mergeByTime(sources), { ...options, kind: kinds }, width, signal);
   if (run !== undefined && !kinds.includes('syscall'))
     return print(recordedSources(run, nodes)).then(() => EXIT.met);
 
@@ -104,7 +104,8 @@ async function withExactReplay(
 
 function recordedSources(run: RunFolder, nodes: readonly string[]): readonly Iterable<TraceEvent>[] {
   const read = readVerdict(run.verdict);
-  if (!('verdict' in read)) throw new SetupError(read.missing ? `${run.path} ${read.problem}` : read.problem);
+  if (!('verdict' in read))
+    throw new SetupError(read.isMissing ? `${run.path} ${read.problem}` : read.problem);
   const epoch = logEpochOf(run.path, read.verdict) ?? 0;
   return [
     holdEvents(run.path),
@@ -131,23 +132,23 @@ async function printEvents(
             .map((event) => formatEvent(event, width))
             .join('\n'),
         );
-  let shown = 0;
+  let shownCount = 0;
   for (const event of events) {
     // A fault or an event without nodes concerns them all.
     const isOfNode =
       node === undefined ||
-      event.nodes.some((each) => node.includes(each)) ||
+      event.nodes.some((eventNode) => node.includes(eventNode)) ||
       (event.nodes.length === 0 && event.kind !== 'op');
     if (!isOfNode || !kind!.includes(event.kind) || event.time < from * 1e6 || event.time > until * 1e6)
       continue;
-    shown++;
+    shownCount++;
     if (batch.push(event) < LINES_PER_WRITE) continue;
     flush();
     await setImmediate();
     if (stdout.isPipeClosed || signal?.aborted === true) return;
   }
   if (batch.length > 0) flush();
-  if (shown === 0) stderr.line('no event matches');
+  if (shownCount === 0) stderr.line('no event matches');
 }
 
 function formatEvent({ time, kind, nodes, text, step }: TraceEvent, width: number): string {

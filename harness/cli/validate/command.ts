@@ -15,8 +15,8 @@ export function validateCommand(): Command {
       'after',
       '\nExamples:\n  faultline validate plans/*.yaml\n  faultline validate plans/raft-kv.yaml --resolved',
     )
-    .action(async (asked: string[], options: ValidateCliOptions) => {
+    .action(async (planArguments: string[], options: ValidateCliOptions) => {
       const { validate } = await import('./validate.ts');
-      process.exitCode = await validate(asked, options);
+      process.exitCode = await validate(planArguments, options);
     });
 }

@@ -15,14 +15,14 @@ export type FailpointCheck = { readonly problem: string } | { readonly remark: s
 
 /** Returns undefined if the plan has no failpoints, or if all of their functions exist. */
 export async function checkFailpoints(plan: Plan): Promise<FailpointCheck> {
-  const wanted = plannedMoments([...plan.nemesis, ...(plan.schedule ?? [])]).flatMap(
-    (each) => each.function ?? [],
+  const functionNames = plannedMoments([...plan.nemesis, ...(plan.schedule ?? [])]).flatMap(
+    (moment) => moment.function ?? [],
   );
-  if (wanted.length === 0) return undefined;
+  if (functionNames.length === 0) return undefined;
   const { executables, areAllKnown } = await executablesOf(plan);
   const files = [...executables, ...(await Promise.all(executables.map(librariesOf))).flat()];
   const names = [...new Set(files)].flatMap(readFunctions).flatMap(({ name }) => name ?? []);
-  const missing = wanted.find((name) => !names.some(functionMatcher(name)));
+  const missing = functionNames.find((name) => !names.some(functionMatcher(name)));
   if (missing === undefined) return undefined;
   // A plugin may have the function, unless the name looks like a misspelling.
   const isCertain =

@@ -25,8 +25,11 @@ export interface ValidateCliOptions extends OverrideOptions {
   readonly resolved?: boolean;
 }
 
-export async function validate(asked: readonly string[], options: ValidateCliOptions): Promise<ExitCode> {
-  const files = filesOfPlans(asked);
+export async function validate(
+  planArguments: readonly string[],
+  options: ValidateCliOptions,
+): Promise<ExitCode> {
+  const files = filesOfPlans(planArguments);
   if (files === undefined) {
     return EXIT.usage;
   }
@@ -55,12 +58,13 @@ export async function validate(asked: readonly string[], options: ValidateCliOpt
   return problems.length > 0 ? EXIT.usage : EXIT.met;
 }
 
-async function withFailpoints(file: string, loaded: ResolveResult): Promise<ResolveResult> {
-  if (!('plan' in loaded)) return loaded;
-  const found = await checkFailpoints(loaded.plan);
-  if (found === undefined) return loaded;
-  if ('remark' in found) return { ...loaded, remark: [loaded.remark ?? [], found.remark].flat().join('; ') };
-  const path = loaded.plan.schedule === undefined ? 'nemesis' : 'schedule';
+async function withFailpoints(file: string, resolveResult: ResolveResult): Promise<ResolveResult> {
+  if (!('plan' in resolveResult)) return resolveResult;
+  const found = await checkFailpoints(resolveResult.plan);
+  if (found === undefined) return resolveResult;
+  if ('remark' in found)
+    return { ...resolveResult, remark: [resolveResult.remark ?? [], found.remark].flat().join('; ') };
+  const path = resolveResult.plan.schedule === undefined ? 'nemesis' : 'schedule';
   return { problems: [{ file, line: undefined, column: undefined, path, message: found.problem }] };
 }
 

@@ -16,14 +16,14 @@ import { shellWord } from '../../words/shell-words.ts';
 import { count, elideMiddle, elidedSummary, milliseconds, plural } from '../../words/text.ts';
 
 const MAX_FUNCTIONS = { earlier: 12, later: 3 } as const;
-const MAX_LISTED = 6;
+const MAX_LISTED_FACTORS = 6;
 
 const formatFailureRatio = ({ runs, failed }: Tally): string => `${count(failed)} of ${count(runs)}`;
 const safeText = (text: string): string => printableLine(elideMiddle(text));
 
-export function whyLines(why: WhyReport): readonly string[] {
-  const { finding, timeline, factors, notes, runs, undecided, elapsedMs } = why;
-  const realTime = why.isDeterministic
+export function whyLines(whyReport: WhyReport): readonly string[] {
+  const { finding, timeline, factors, notes, runs, undecided, elapsedMs } = whyReport;
+  const realTime = whyReport.isDeterministic
     ? []
     : ['Times and functions need a run that repeats exactly, on host sim or lockstep.'];
   return [
@@ -31,11 +31,11 @@ export function whyLines(why: WhyReport): readonly string[] {
     chalk.dim(`signature: ${printableLine(shellWord(finding.signature))}`),
     ...(timeline === undefined ? [] : sectionLines('When', timelineLines(timeline))),
     ...sectionLines('What it needs', factorLines(factors)),
-    ...(timeline === undefined ? [] : sectionLines('Functions', functionLines(why))),
+    ...(timeline === undefined ? [] : sectionLines('Functions', functionLines(whyReport))),
     '',
     ...notes,
     ...realTime,
-    `${plural(runs, 'run')} in ${milliseconds(elapsedMs)}${why.interrupted ? ', interrupted' : ''}` +
+    `${plural(runs, 'run')} in ${milliseconds(elapsedMs)}${whyReport.interrupted ? ', interrupted' : ''}` +
       (undecided === 0
         ? ''
         : `; ${count(undecided)} were unknown or had another finding, and are not counted above`),
@@ -49,7 +49,7 @@ function sectionLines(title: string, lines: readonly string[]): readonly string[
 function timelineLines(timeline: WhyTimeline): readonly string[] {
   const { end, horizon, points, interval, rises = [] } = timeline;
   const time = (ms: number): string => (end < 1000 ? `${ms.toFixed(3)} ms` : `${(ms / 1000).toFixed(4)} s`);
-  const kept = (point: WhyPoint): string =>
+  const describePoint = (point: WhyPoint): string =>
     `kept until ${time(point.at)}, ${formatFailureRatio(point)} runs failed`;
   const eventLine = ({ at, node, text }: WhyEvent): string =>
     `  ${time(at)}  ${safeText(node === undefined ? text : `${node}  ${text}`)}`;
@@ -78,12 +78,12 @@ function timelineLines(timeline: WhyTimeline): readonly string[] {
   return [
     ...rises.flatMap((rise) => [
       `The failure became more likely between ${time(rise.from.at)} and ${time(rise.to.at)}:`,
-      `${kept(rise.from)}; ${kept(rise.to)}.`,
+      `${describePoint(rise.from)}; ${describePoint(rise.to)}.`,
       ...eventLines({ ...rise, preceding: [] }),
       '',
     ]),
     `The failure became inevitable between ${time(interval.from.at)} and ${time(interval.to.at)}; the run ended at ${time(end)}:`,
-    `${kept(interval.from)}; ${kept(interval.to)}.`,
+    `${describePoint(interval.from)}; ${describePoint(interval.to)}.`,
     ...eventLines(timeline),
     ...method.map((line) => chalk.dim(line)),
   ];
@@ -111,11 +111,11 @@ function factorLines(factors: readonly WhyFactor[]): readonly string[] {
     ...(untested.length === 0
       ? []
       : [`not tested   ${namesOf(untested)}  ${chalk.dim('(a larger --budget may decide)')}`]),
-    ...(unnecessary.length <= MAX_LISTED
+    ...(unnecessary.length <= MAX_LISTED_FACTORS
       ? unnecessary
       : unnecessary.filter(({ kind }) => kind === 'setting')
     ).map((factor) => line('unnecessary', factor)),
-    ...(unnecessary.length <= MAX_LISTED
+    ...(unnecessary.length <= MAX_LISTED_FACTORS
       ? []
       : groupLines(unnecessary.filter(({ kind }) => kind !== 'setting'))),
     ...(isReduced ? [chalk.dim('The unnecessary ones were removed before the others were tested.')] : []),
@@ -139,21 +139,21 @@ function namesOf(factors: readonly WhyFactor[]): string {
     .join('; ');
 }
 
-function functionLines(why: WhyReport): readonly string[] {
-  if (why.functions === undefined)
+function functionLines(whyReport: WhyReport): readonly string[] {
+  if (whyReport.functions === undefined)
     return ['Not compared: no neighbour with recorded functions passed within the budget.'];
-  const others = plural(why.functions.neighbours, 'passing neighbour');
-  const { earlier, later } = functionsByTime(why);
+  const others = plural(whyReport.functions.neighbours, 'passing neighbour');
+  const { earlier, later } = functionsByTime(whyReport);
   if (earlier.length + later.length === 0)
     return [`Every function of the failing run also ran in one of ${others}.`];
-  const listed = (functions: WhyFunctions['only'], most: number): readonly string[] => [
+  const listed = (functions: WhyFunctions['only'], maxCount: number): readonly string[] => [
     ...functions
-      .slice(0, most)
+      .slice(0, maxCount)
       .map(
         ({ name, file, at, node }) =>
           `  ${safeText(name)}  ${chalk.dim(safeText([file, node, at === undefined ? '' : milliseconds(at)].filter(Boolean).join(', ')))}`,
       ),
-    ...(functions.length > most ? [`  and ${count(functions.length - most)} more in why.json`] : []),
+    ...(functions.length > maxCount ? [`  and ${count(functions.length - maxCount)} more in why.json`] : []),
   ];
   const summary = `${plural(earlier.length + later.length, 'function')} ran in the failing run and in none of ${others}`;
   if (later.length === 0)

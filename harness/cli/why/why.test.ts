@@ -58,15 +58,15 @@ test(
       0,
       expect.stringMatching(/necessary +crash n1 at 0.200 s.* 0 of \d+ without/),
     ]);
-    const why = readWhy(run)!;
-    expect(factorsWithConclusion(why, 'necessary')).toEqual([
+    const report = readWhy(run)!;
+    expect(factorsWithConclusion(report, 'necessary')).toEqual([
       'fault: crash',
       'setting: the seeded bug ack-before-sync',
     ]);
-    expect(factorsWithConclusion(why, 'unnecessary')).toEqual(['fault: pause']);
-    expect(why.timeline!.interval!.to.at).toBeGreaterThan(200);
-    expect(why.timeline!.points.filter(({ at, failed }) => at <= 200 && failed > 0)).toEqual([]);
-    expect(why.functions!.neighbours).toBeGreaterThan(0);
+    expect(factorsWithConclusion(report, 'unnecessary')).toEqual(['fault: pause']);
+    expect(report.timeline!.interval!.to.at).toBeGreaterThan(200);
+    expect(report.timeline!.points.filter(({ at, failed }) => at <= 200 && failed > 0)).toEqual([]);
+    expect(report.functions!.neighbours).toBeGreaterThan(0);
   },
 );
 
@@ -115,13 +115,13 @@ test.runIf(canHold)(
       'threads',
     );
     const seed = /output: +(\S+)\/output.log/.exec(seeds.stdout)![1]!;
-    const why = JSON.parse(
+    const report = JSON.parse(
       (await faultlineIn(folder, 'why', seed, '--budget', '1h', '--json')).stdout,
     ) as WhyReport;
-    expect(factorsWithConclusion(why, 'necessary')).toContainEqual(
+    expect(factorsWithConclusion(report, 'necessary')).toContainEqual(
       expect.stringMatching(/^hold: in increment \(counter.c:\d+\)/),
     );
-    expect(why.timeline!.interval).not.toBeNull();
+    expect(report.timeline!.interval).not.toBeNull();
   },
 );
 

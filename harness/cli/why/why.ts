@@ -9,14 +9,14 @@ import { readWhy, WHY_FILE, type WhyReport } from '../../store/why.ts';
 import { analyze } from '../../why/analysis.ts';
 import { commandSubject } from '../../why/command-subject.ts';
 import { planSubject } from '../../why/plan-subject.ts';
-import type { Branchable, Subject } from '../../why/subject.ts';
+import type { BranchableCase, Subject } from '../../why/subject.ts';
 import { shellWord } from '../../words/shell-words.ts';
 import { statusLine } from '../../words/status-line.ts';
 import { plural } from '../../words/text.ts';
 import { EXIT, type ExitCode } from '../exit-codes.ts';
 import { interruption } from '../interruption.ts';
 import { humanOutput, printError, stderr, stdout } from '../output.ts';
-import { changedLines } from '../replay/change-lines.ts';
+import { changedInputLines } from '../replay/change-lines.ts';
 import { chosenFinding, openCommandSeed, openPlanRun, type OpenOptions } from '../shared/recording.ts';
 import { whyLines } from './why-lines.ts';
 
@@ -62,7 +62,7 @@ interface Request {
   readonly json: boolean;
 }
 
-async function explainFailure<Case extends Branchable>(
+async function explainFailure<Case extends BranchableCase>(
   subject: Subject<Case>,
   folder: string,
   request: Request,
@@ -76,7 +76,7 @@ async function explainFailure<Case extends Branchable>(
   const { signal } = interrupt;
   const status = statusLine(stderr, { logEveryMs: LOG_EVERY_MS });
   const changed = inputsChangedOnDisk(folder);
-  stderr.lines(changedLines(changed));
+  stderr.lines(changedInputLines(changed));
   const seconds = (ms: number): number => Math.round(ms / 1000);
   let result: WhyReport | undefined;
   try {
@@ -102,7 +102,7 @@ async function explainFailure<Case extends Branchable>(
   if (json) stdout.json(result);
   humanOutput(json).lines([
     ...whyLines(result),
-    savedLine(folder, path, result),
+    saveReportAndDescribe(folder, path, result),
     ...nextStepLines(folder, path, result),
   ]);
   if (signal.aborted) return EXIT.interrupted;
@@ -126,7 +126,7 @@ function nextStepLines(folder: string, path: string, { timeline }: WhyReport): r
 }
 
 /** An interrupted analysis does not replace a complete one. */
-function savedLine(folder: string, path: string, result: WhyReport): string {
+function saveReportAndDescribe(folder: string, path: string, result: WhyReport): string {
   if (result.interrupted && readWhy(folder)?.interrupted === false)
     return `${WHY_FILE} keeps the earlier result`;
   try {

@@ -30,17 +30,17 @@ export async function worker({
   let server: Server | undefined;
   try {
     server = await openServer(queue, { signal: interrupt.signal });
-    const able = {
+    const abilities = {
       faultline: programVersion(),
       modules: allowModules === undefined ? undefined : resolve(allowModules),
       programs: allowPrograms === undefined ? undefined : resolve(allowPrograms),
     };
     stdout.line(
-      `worker of Faultline ${able.faultline} on ${plural(jobs, 'thread')}, at Redis on ${server.displayUrl}`,
+      `worker of Faultline ${abilities.faultline} on ${plural(jobs, 'thread')}, at Redis on ${server.displayUrl}`,
     );
     await runWorker({
       server,
-      abilities: able,
+      abilities,
       idle,
       threads: jobs,
       memory: THREAD_MEMORY_BYTES,

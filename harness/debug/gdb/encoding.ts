@@ -78,8 +78,8 @@ export function gdbSignal(signal: number | string): number {
 export function threadList(threads: readonly ThreadInfo[], idOf: (tid: number) => string): string {
   const hasProcesses = new Set(threads.map(({ pid }) => pid)).size > 1;
   const elements = threads.map(({ pid, tid, thread, name, call }) => {
-    const about = `thread ${thread}${hasProcesses ? ` of process ${pid}` : ''}${call === undefined ? '' : `, waiting in ${call}`}`;
-    return `<thread id="${idOf(tid)}" name="${name.replaceAll(/[^ -~]|["&<>]/g, '?')}">${about}</thread>`;
+    const description = `thread ${thread}${hasProcesses ? ` of process ${pid}` : ''}${call === undefined ? '' : `, waiting in ${call}`}`;
+    return `<thread id="${idOf(tid)}" name="${name.replaceAll(/[^ -~]|["&<>]/g, '?')}">${description}</thread>`;
   });
   return `<?xml version="1.0"?><threads>${elements.join('')}</threads>`;
 }

@@ -20,7 +20,7 @@ export class RemoteFiles {
 
   async answer(operation: string, args: string): Promise<string> {
     if (operation === 'setfs' || operation === 'close') return 'F0';
-    if (operation === 'open') return this.#open(args);
+    if (operation === 'open') return this.#openFile(args);
     if (operation !== 'pread' && operation !== 'fstat') return '';
     const [fd = 0, length = 0, offset = 0] = hexNumbers(args);
     const path = this.#paths[fd - 1];
@@ -30,7 +30,7 @@ export class RemoteFiles {
     return `F${bytes.length.toString(16)};${escapeBinary(bytes)}`;
   }
 
-  async #open(args: string): Promise<string> {
+  async #openFile(args: string): Promise<string> {
     const [name = '', flags] = args.split(',');
     const path = fromHex(name);
     if (parseInt(flags ?? '', 16) !== 0) return READ_ONLY;

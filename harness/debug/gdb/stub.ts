@@ -128,10 +128,12 @@ class Stub {
     const { replay, stop } = this.#session;
     const loader = (await replay.query('code', stop.tid))?.find(({ path }) => DYNAMIC_LOADER.test(path));
     const { breakpoints, watches } = this.#insertedTraps.traps;
-    const own = breakpoints.filter(
+    const programBreakpoints = breakpoints.filter(
       (address) => loader === undefined || address < loader.start || address >= loader.end,
     );
-    return this.#reverseStopReply(await this.#reverseExecution.toPreviousHit({ breakpoints: own, watches }));
+    return this.#reverseStopReply(
+      await this.#reverseExecution.toPreviousHit({ breakpoints: programBreakpoints, watches }),
+    );
   }
 
   #reverseStopReply({ reason, watch }: ReverseStop): string {

@@ -35,7 +35,7 @@ export class InsertedTraps {
 }
 
 function alignedWatches(address: number, length: number, includesReads: boolean): WatchedRange[] {
-  const size = [8, 4, 2, 1].find((each) => each <= length && address % each === 0);
+  const size = [8, 4, 2, 1].find((candidate) => candidate <= length && address % candidate === 0);
   return size === undefined
     ? []
     : [

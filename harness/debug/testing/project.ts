@@ -28,10 +28,10 @@ export class Project {
   /** `build` is a shell command. */
   static async create(build: string): Promise<Project> {
     const project = new Project();
-    const { folder, tempFolder: temporary } = project;
+    const { folder, tempFolder } = project;
     onTestFinished(() => rmSync(folder, { recursive: true, force: true, maxRetries: 3 }));
     chmodSync(folder, 0o755);
-    mkdirSync(temporary);
+    mkdirSync(tempFolder);
     cpSync(new URL('../fixtures', import.meta.url), folder, { recursive: true });
     await execa('sh', ['-c', build], { cwd: folder });
     return project;

@@ -18,7 +18,7 @@ export interface TraceEvent {
 }
 
 /** Merges sources that are each in order of time. At equal times, an earlier source comes first. */
-export function* inOrder(sources: readonly Iterable<TraceEvent>[]): Generator<TraceEvent> {
+export function* mergeByTime(sources: readonly Iterable<TraceEvent>[]): Generator<TraceEvent> {
   const iterators = sources.map((source) => source[Symbol.iterator]());
   const heads = iterators.map((iterator) => iterator.next().value as TraceEvent | undefined);
   for (;;) {

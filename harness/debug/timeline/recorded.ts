@@ -16,9 +16,9 @@ import type { TraceEvent } from './event.ts';
 export function* historyEvents({ history }: RunFolder): Generator<TraceEvent> {
   const { nodeByInvocation: answeredBy, faultStarts } = readCompletions(history);
   const targets = new Map<Op['process'], readonly string[]>();
-  const shown = new Set([...faultStarts.values()].map(({ index }) => index));
+  const shownIndices = new Set([...faultStarts.values()].map(({ index }) => index));
   for (const recorded of readHistory(history)) {
-    if (shown.has(recorded.index)) continue;
+    if (shownIndices.has(recorded.index)) continue;
     // A fault is reported after its first effects, so it is listed at its invocation.
     const op = faultStarts.get(recorded.index) ?? recorded;
     const { time, node = answeredBy.get(op.index) } = recorded;
@@ -93,13 +93,13 @@ function parseLogLine(line: string): Json {
 
 export function holdEvents(folder: string): TraceEvent[] {
   return (readHolds(folder)?.held ?? [])
-    .map((held): TraceEvent => {
-      const { time, hold, pid, thread, lasted, location } = held;
+    .map((heldThread): TraceEvent => {
+      const { time, hold, pid, thread, lasted, location } = heldThread;
       return {
         time: Math.round(time * 1e6),
         kind: 'hold',
         nodes: hold.node === undefined ? [] : [hold.node],
-        text: holdText(held),
+        text: holdText(heldThread),
         pid,
         thread,
         duration: Math.round(lasted * 1e6),

@@ -14,37 +14,41 @@ const totalOf = ({ result }: ObservedOperation): number =>
 
 export function bankExplainer(check: CheckResult): ViolationExplainer {
   const { key, details } = firstInvalidObject<BankDetails>(check);
-  const wrong = details.errors.first[0]!;
+  const wrongRead = details.errors.first[0]!;
   /** The last read that completed before the read with the wrong total, and the last read in the history. */
   let previous: ObservedOperation | undefined;
   let last: ObservedOperation | undefined;
   return {
-    retain(act) {
-      if ((act.key ?? '') !== key) return undefined;
-      if (act.f === 'transfer')
-        return mayTakeEffect(act) && act.op < wrong.completed && act.end > wrong.invoked ? act : undefined;
-      if (act.outcome !== 'ok') return undefined;
-      if (act.end < wrong.completed) previous = act;
-      last = act;
-      return act.op === wrong.invoked ? act : undefined;
+    retain(operation) {
+      if ((operation.key ?? '') !== key) return undefined;
+      if (operation.f === 'transfer')
+        return mayTakeEffect(operation) &&
+          operation.op < wrongRead.completed &&
+          operation.end > wrongRead.invoked
+          ? operation
+          : undefined;
+      if (operation.outcome !== 'ok') return undefined;
+      if (operation.end < wrongRead.completed) previous = operation;
+      last = operation;
+      return operation.op === wrongRead.invoked ? operation : undefined;
     },
-    explain(acts) {
-      const read = acts.find(({ op }) => op === wrong.invoked)!;
+    explain(operations) {
+      const read = operations.find(({ op }) => op === wrongRead.invoked)!;
       const sentences = [
-        `${capitalize(describeResponse(read))}, returned a total of ${wrong.total}: ${displayValue(read.result)}.`,
+        `${capitalize(describeResponse(read))}, returned a total of ${wrongRead.total}: ${displayValue(read.result)}.`,
       ];
       if (previous === undefined) {
         sentences.push(
           'Transfers never change the total, but this first read differs from the initial total.',
         );
-        return { pattern: 'total changed', sentences, cited: [read] };
+        return { pattern: 'total changed', sentences, citedOperations: [read] };
       }
       const total = totalOf(previous);
-      const difference = Math.abs(wrong.total - total);
+      const difference = Math.abs(wrongRead.total - total);
       sentences.push(
         `Transfers never change the total, which was ${total} in ${describeResponse(previous)}.`,
       );
-      const half = acts.findLast(({ value }) => memberOf(value, 'amount') === difference);
+      const half = operations.findLast(({ value }) => memberOf(value, 'amount') === difference);
       if (half !== undefined)
         sentences.push(
           `The difference is the amount of ${describeOperation(half)}, which had not been acknowledged when the read began.`,
@@ -55,7 +59,7 @@ export function bankExplainer(check: CheckResult): ViolationExplainer {
           `The total is wrong in ${count}, and is ${totalOf(last!)} in the last read (op ${last!.op}).`,
         );
       }
-      return { pattern: 'total changed', sentences, cited: [previous, read] };
+      return { pattern: 'total changed', sentences, citedOperations: [previous, read] };
     },
   };
 }

@@ -39,21 +39,21 @@ const OUTCOME_PHRASES = {
 export function ruleViolationExplainer({ details }: CheckResult): ViolationExplainer {
   const { kind, what, ops } = (details as BreachDetails).breaches.first[0]!;
   return {
-    retain: (act) => (ops.includes(act.op) ? act : undefined),
-    explain: (cited) => ({
+    retain: (operation) => (ops.includes(operation.op) ? operation : undefined),
+    explain: (citedOperations) => ({
       pattern: kind,
       sentences: [
         `${/^h\d/.test(what) ? what : capitalize(what)}.`,
-        ...cited.map(describeWithOrigin),
+        ...citedOperations.map(describeWithOrigin),
         RULE_TEXTS[kind]!,
       ],
-      cited,
+      citedOperations,
     }),
   };
 }
 
-function describeWithOrigin(act: ObservedOperation): string {
-  const { op, process, f, key, outcome, node } = act;
-  const ended = `${OUTCOME_PHRASES[outcome]}${node === undefined ? '' : ` on ${node}`}${completedAt(act)}`;
-  return `Op ${op} is process ${process}'s ${f}${key === undefined ? '' : ` of ${key}`}${invokedAt(act)}; it ${ended}.`;
+function describeWithOrigin(operation: ObservedOperation): string {
+  const { op, process, f, key, outcome, node } = operation;
+  const ended = `${OUTCOME_PHRASES[outcome]}${node === undefined ? '' : ` on ${node}`}${completedAt(operation)}`;
+  return `Op ${op} is process ${process}'s ${f}${key === undefined ? '' : ` of ${key}`}${invokedAt(operation)}; it ${ended}.`;
 }

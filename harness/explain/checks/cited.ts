@@ -27,14 +27,15 @@ export const GENERAL_PATTERNS: { readonly [checker: string]: string } = {
 
 export function citedOperationsExplainer(check: CheckResult): ViolationExplainer {
   const { checker, summary } = check;
-  const wanted = new Set([...indicesInText(summary), ...indicesInDetails(check)]);
+  const citedIndices = new Set([...indicesInText(summary), ...indicesInDetails(check)]);
   const rule = Object.hasOwn(checkersByName, checker)
     ? checkersByName[checker as CheckerName].summary
     : undefined;
   return {
-    retain: (act, completion = -1) => (wanted.has(act.op) || wanted.has(completion) ? act : undefined),
-    explain(acts) {
-      const cited = acts.slice(-MAX_CITED_OPS);
+    retain: (operation, completion = -1) =>
+      citedIndices.has(operation.op) || citedIndices.has(completion) ? operation : undefined,
+    explain(operations) {
+      const citedOperations = operations.slice(-MAX_CITED_OPS);
       return {
         pattern:
           (checker === 'recovery' ? check.anomalies?.[0]?.kind : undefined) ??
@@ -43,9 +44,9 @@ export function citedOperationsExplainer(check: CheckResult): ViolationExplainer
         sentences: [
           ...(rule === undefined ? [] : [`The check \`${checker}\` requires: ${rule}.`]),
           `${capitalize(`result: ${summary}`)}.`,
-          ...cited.map(outcomeSentence),
+          ...citedOperations.map(outcomeSentence),
         ],
-        cited,
+        citedOperations,
       };
     },
   };

@@ -37,16 +37,17 @@ export function setExplainer(check: CheckResult): ViolationExplainer {
   let last: ObservedOperation | undefined;
   const holders: ObservedOperation[] = [];
   return {
-    retain(act) {
-      if ((act.key ?? '') !== key) return undefined;
-      if (act.f === 'add') return act;
-      if (act.outcome !== 'ok') return undefined;
-      if (last === undefined || act.op > last.op) last = act;
-      if (vanished !== undefined && elementsOf(act).some((one) => isSameValue(one, vanished)))
-        witness ??= act;
-      const copies = suspect === undefined ? [] : elementsOf(act).filter((one) => isSameValue(one, suspect));
+    retain(operation) {
+      if ((operation.key ?? '') !== key) return undefined;
+      if (operation.f === 'add') return operation;
+      if (operation.outcome !== 'ok') return undefined;
+      if (last === undefined || operation.op > last.op) last = operation;
+      if (vanished !== undefined && elementsOf(operation).some((one) => isSameValue(one, vanished)))
+        witness ??= operation;
+      const copies =
+        suspect === undefined ? [] : elementsOf(operation).filter((one) => isSameValue(one, suspect));
       if (copies.length > ((holders.at(-1)?.result as Json[] | undefined) ?? []).length)
-        holders.push({ ...act, result: copies });
+        holders.push({ ...operation, result: copies });
       return undefined;
     },
     explain(adds) {
@@ -75,7 +76,7 @@ export function setExplainer(check: CheckResult): ViolationExplainer {
           `${displayValue(vanished)} was returned to ${describeResponse(witness)}.`,
           `The last read${key && ` of key ${displayValue(key)}`} lacks ${displayValue(vanished)}: ${describeResponse(read)}.`,
         ];
-        return { pattern: 'lost element', sentences, cited: [witness, read], isLoss: true };
+        return { pattern: 'lost element', sentences, citedOperations: [witness, read], isLoss: true };
       }
       if (suspect === undefined || holders.length === 0) return undefined;
       const most = holders.at(-1)!;
@@ -83,7 +84,9 @@ export function setExplainer(check: CheckResult): ViolationExplainer {
       const sentence = `${capitalize(describeResponse(most))}, contains ${displayValue(suspect)} ${formatTimes(copies)}, but a set cannot contain duplicates.`;
       return (
         explainImpossibleElement(suspect, holders[0]!, adds, 'added') ??
-        (copies > 1 ? { pattern: 'duplicate element', sentences: [sentence], cited: [most] } : undefined)
+        (copies > 1
+          ? { pattern: 'duplicate element', sentences: [sentence], citedOperations: [most] }
+          : undefined)
       );
     },
   };
@@ -92,18 +95,22 @@ export function setExplainer(check: CheckResult): ViolationExplainer {
 export function queueExplainer(check: CheckResult): ViolationExplainer {
   const { key, details } = firstInvalidObject<TotalQueueDetails>(check);
   return {
-    retain: (act) => ((act.key ?? '') === key ? act : undefined),
-    explain(acts) {
-      const enqueues = acts.filter(({ f }) => f === 'enqueue');
-      const drain = acts.find(({ op }) => op === details.drained);
+    retain: (operation) => ((operation.key ?? '') === key ? operation : undefined),
+    explain(operations) {
+      const enqueues = operations.filter(({ f }) => f === 'enqueue');
+      const drain = operations.find(({ op }) => op === details.drained);
       if (drain !== undefined && check.summary.includes('lost element'))
-        return explainLostInQueue(acts, drain, details.excused);
+        return explainLostInQueue(operations, drain, details.excused);
       const suspect = firstSuspectElement(details, check.summary);
       if (suspect === undefined) return undefined;
-      const takes = acts
-        .flatMap((act) => elementsOf(act).flatMap((one) => (isSameValue(one, suspect) ? [act] : [])))
+      const takes = operations
+        .flatMap((operation) =>
+          elementsOf(operation).flatMap((one) => (isSameValue(one, suspect) ? [operation] : [])),
+        )
         .sort((a, b) => a.end - b.end);
-      const puts = enqueues.filter((act) => isSameValue(act.value, suspect) && mayTakeEffect(act));
+      const puts = enqueues.filter(
+        (operation) => isSameValue(operation.value, suspect) && mayTakeEffect(operation),
+      );
       const sentences = [
         `${displayValue(suspect)} was dequeued ${formatTimes(takes.length)}, but enqueued at most ${formatTimes(puts.length)}.`,
         ...takes.slice(0, 3).map((take) => `It was returned to ${describeResponse(take)}.`),
@@ -112,7 +119,7 @@ export function queueExplainer(check: CheckResult): ViolationExplainer {
         explainImpossibleElement(suspect, takes[0]!, enqueues, 'enqueued') ?? {
           pattern: 'duplicate element',
           sentences,
-          cited: [...puts, ...takes],
+          citedOperations: [...puts, ...takes],
         }
       );
     },
@@ -120,17 +127,17 @@ export function queueExplainer(check: CheckResult): ViolationExplainer {
 }
 
 function explainLostInQueue(
-  acts: readonly ObservedOperation[],
+  operations: readonly ObservedOperation[],
   drain: ObservedOperation,
   excused: number | null,
 ): CheckExplanation {
-  const out = new Map<number | string, number>();
-  for (const element of acts.flatMap(elementsOf))
-    out.set(identityKey(element), (out.get(identityKey(element)) ?? 0) + 1);
-  const lost = acts.filter((act) => {
-    if (act.f !== 'enqueue' || act.outcome !== 'ok' || !isBefore(act, drain)) return false;
-    const left = out.get(identityKey(act.value)) ?? 0;
-    out.set(identityKey(act.value), left - 1);
+  const dequeueCounts = new Map<number | string, number>();
+  for (const element of operations.flatMap(elementsOf))
+    dequeueCounts.set(identityKey(element), (dequeueCounts.get(identityKey(element)) ?? 0) + 1);
+  const lost = operations.filter((operation) => {
+    if (operation.f !== 'enqueue' || operation.outcome !== 'ok' || !isBefore(operation, drain)) return false;
+    const left = dequeueCounts.get(identityKey(operation.value)) ?? 0;
+    dequeueCounts.set(identityKey(operation.value), left - 1);
     return left <= 0;
   });
   const unseen = excused ? ` Dequeues of unknown outcome can account for at most ${excused} of them.` : '';
@@ -146,7 +153,7 @@ function explainLostElements(
   return {
     pattern: 'lost element',
     sentences: [...lossSentences('element', lost), closing],
-    cited: [...writes, read],
+    citedOperations: [...writes, read],
     isLoss: true,
   };
 }
@@ -162,19 +169,19 @@ function explainImpossibleElement(
   const inTime = attempts.filter(({ op }) => op < read.end);
   if (inTime.some(mayTakeEffect)) return undefined;
   const seen = `${displayValue(element)} was returned to ${describeResponse(read)}.`;
-  const [failed, late] = [inTime[0], attempts.find(mayTakeEffect)];
+  const [failed, lateAttempt] = [inTime[0], attempts.find(mayTakeEffect)];
   if (failed !== undefined) {
     const lead =
       inTime.length === 1 ? 'The only attempt until then' : 'Every attempt until then failed. The first';
     return {
       pattern: 'dirty read',
       sentences: [seen, ...describeFailedWithEffect(failed, lead)],
-      cited: [failed, read],
+      citedOperations: [failed, read],
     };
   }
-  if (late !== undefined) {
-    const sentence = `${displayValue(element)} was ${verb} only after this operation had completed, by ${describeOperation(late)}${invokedAt(late)}.`;
-    return { pattern: 'early element', sentences: [seen, sentence], cited: [read] };
+  if (lateAttempt !== undefined) {
+    const sentence = `${displayValue(element)} was ${verb} only after this operation had completed, by ${describeOperation(lateAttempt)}${invokedAt(lateAttempt)}.`;
+    return { pattern: 'early element', sentences: [seen, sentence], citedOperations: [read] };
   }
   const hint = typeHint(
     element,
@@ -183,6 +190,6 @@ function explainImpossibleElement(
   return {
     pattern: 'phantom element',
     sentences: [seen, `${displayValue(element)} was never ${verb}.`, ...hint],
-    cited: [read],
+    citedOperations: [read],
   };
 }

@@ -18,31 +18,31 @@ class AdditionSums {
   readonly #possibleAdds = { count: 0, up: 0, down: 0 };
   latest: ObservedOperation | undefined;
 
-  constructor(from: number, until: number) {
+  constructor(from: number, untilIndex: number) {
     this.#fromIndex = from;
-    this.#untilIndex = until;
+    this.#untilIndex = untilIndex;
   }
 
-  add(act: ObservedOperation): void {
-    if (act.f !== 'add' || !mayTakeEffect(act) || act.op > this.#untilIndex) return;
-    const amount = Number(act.value);
-    if (act.end < this.#fromIndex) {
+  add(operation: ObservedOperation): void {
+    if (operation.f !== 'add' || !mayTakeEffect(operation) || operation.op > this.#untilIndex) return;
+    const amount = Number(operation.value);
+    if (operation.end < this.#fromIndex) {
       this.#certainAdds.count++;
       this.#certainAdds.sum += amount;
-      this.latest = act;
+      this.latest = operation;
     } else {
       this.#possibleAdds.count++;
       this.#possibleAdds[amount > 0 ? 'up' : 'down'] += Math.abs(amount);
     }
   }
 
-  /** Describes the additions. `when` is the time phrase that follows the word "acknowledged" in the sentences. */
-  sentences(when: string): readonly string[] {
+  /** Describes the additions. `timeText` is the time phrase that follows the word "acknowledged" in the sentences. */
+  sentences(timeText: string): readonly string[] {
     const [{ count, sum }, { count: others, up, down }] = [this.#certainAdds, this.#possibleAdds];
     return [
       this.latest === undefined
-        ? `No addition was acknowledged ${when}.`
-        : `The ${formatCount(count, 'addition')} acknowledged ${when} totaled ${sum}; the last was ${describeOperation(this.latest)}.`,
+        ? `No addition was acknowledged ${timeText}.`
+        : `The ${formatCount(count, 'addition')} acknowledged ${timeText} totaled ${sum}; the last was ${describeOperation(this.latest)}.`,
       others === 0
         ? 'No other addition can have taken effect.'
         : `The ${formatCount(others, 'other addition')} that may have taken effect could add at most ${up} and subtract at most ${down}.`,
@@ -62,7 +62,7 @@ function explainCounterReads(
       ...reads.map((read) => `${capitalize(describeResponse(read))}, returned ${Number(read.result)}.`),
       ...rest,
     ],
-    cited: [...(additions.latest ? [additions.latest] : []), ...reads],
+    citedOperations: [...(additions.latest ? [additions.latest] : []), ...reads],
   };
 }
 
@@ -72,9 +72,9 @@ export function counterExplainer(check: CheckResult): ViolationExplainer {
   const additions = new AdditionSums(invoked, completed);
   const range = lower === upper ? `exactly ${lower}` : `between ${lower} and ${upper}`;
   return {
-    retain(act) {
-      if ((act.key ?? '') === key) additions.add(act);
-      return act.op === invoked ? act : undefined;
+    retain(operation) {
+      if ((operation.key ?? '') === key) additions.add(operation);
+      return operation.op === invoked ? operation : undefined;
     },
     explain: (reads) =>
       explainCounterReads('impossible count', reads, additions, [
@@ -86,12 +86,12 @@ export function counterExplainer(check: CheckResult): ViolationExplainer {
 
 export function finalSumExplainer({ details }: CheckResult): ViolationExplainer {
   const { wrong, nodes } = details as FinalSumDetails;
-  const wanted = new Set(wrong.slice(0, MAX_READS).map((node) => nodes[node]!.index));
+  const citedIndices = new Set(wrong.slice(0, MAX_READS).map((node) => nodes[node]!.index));
   const additions = new AdditionSums(Infinity, Infinity);
   return {
-    retain(act) {
-      additions.add(act);
-      return wanted.has(act.end) ? act : undefined;
+    retain(operation) {
+      additions.add(operation);
+      return citedIndices.has(operation.end) ? operation : undefined;
     },
     explain: (reads) =>
       explainCounterReads('wrong final sum', reads, additions, [

@@ -38,7 +38,10 @@ const EXPLAINER_BY_CHECKER: { readonly [checker: string]: (check: CheckResult) =
 /** Takes all ops of the history in order. */
 export class CheckExplainer {
   /** Ordered from most to least specific. The last topic always produces an explanation. */
-  readonly #explainers: readonly { readonly topic: ViolationExplainer; readonly acts: ObservedOperation[] }[];
+  readonly #explainers: readonly {
+    readonly topic: ViolationExplainer;
+    readonly operations: ObservedOperation[];
+  }[];
   readonly #openOperations = new Map<ProcessId, Op>();
   readonly #faults = new FaultLog();
   /** The time span of the operations that the explanation cites. Set by `finish`. */
@@ -48,7 +51,7 @@ export class CheckExplainer {
     const specific = EXPLAINER_BY_CHECKER[check.checker]?.(check);
     this.#explainers = [...(specific ? [specific] : []), citedOperationsExplainer(check)].map((topic) => ({
       topic,
-      acts: [],
+      operations: [],
     }));
   }
 
@@ -63,28 +66,31 @@ export class CheckExplainer {
   finish(): ViolationText {
     for (const invocation of this.#openOperations.values()) this.#dispatchOperation(invocation, undefined);
     const account = this.#explainers.reduce<CheckExplanation | undefined>(
-      (found, { topic, acts }) => found ?? topic.explain(acts.sort((a, b) => a.op - b.op)),
+      (found, { topic, operations }) => found ?? topic.explain(operations.sort((a, b) => a.op - b.op)),
       undefined,
     )!;
-    this.period = periodOf(account.cited);
+    this.period = periodOf(account.citedOperations);
     return { pattern: account.pattern, sentences: [...account.sentences, ...this.#faultSentences(account)] };
   }
 
   #dispatchOperation(invocation: Op, completion: Op | undefined): void {
-    const act = observedOperationOf({ invocation, completion });
-    for (const { topic, acts } of this.#explainers) {
-      const kept = topic.retain(act, completion?.index);
-      if (kept !== undefined) acts.push(kept);
+    const operation = observedOperationOf({ invocation, completion });
+    for (const { topic, operations } of this.#explainers) {
+      const retained = topic.retain(operation, completion?.index);
+      if (retained !== undefined) operations.push(retained);
     }
   }
 
-  #faultSentences({ cited, isLoss = false, span }: CheckExplanation): readonly string[] {
+  #faultSentences({ citedOperations, isLoss = false, span }: CheckExplanation): readonly string[] {
     if (span !== undefined) return faultSentences(this.#faults.faults, { ...span, isLoss });
-    if (cited.length === 0) return [];
+    if (citedOperations.length === 0) return [];
     return faultSentences(this.#faults.faults, {
-      from: cited.reduce((first, { op }) => Math.min(first, op), Infinity),
-      completed: cited.reduce((last, { op, end }) => Math.max(last, end === Infinity ? op : end), 0),
-      nodes: [...new Set(cited.flatMap(({ node }) => node ?? []))],
+      from: citedOperations.reduce((first, { op }) => Math.min(first, op), Infinity),
+      completionIndex: citedOperations.reduce(
+        (last, { op, end }) => Math.max(last, end === Infinity ? op : end),
+        0,
+      ),
+      nodes: [...new Set(citedOperations.flatMap(({ node }) => node ?? []))],
       isLoss,
     });
   }

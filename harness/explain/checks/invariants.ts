@@ -32,17 +32,17 @@ export function invariantsExplainer({ details }: CheckResult): ViolationExplaine
           `${capitalize(`so ${first.what}`)}.`,
           ...(Object.hasOwn(CONSENSUS_RULES, first.name) ? [REPLICA_GROUPS_HINT] : []),
         ],
-        cited: [],
-        span: { from: one.index, completed: other.index, reportedBy: other.node, nodes: first.nodes },
+        citedOperations: [],
+        span: { from: one.index, completionIndex: other.index, reportedBy: other.node, nodes: first.nodes },
       };
     },
   };
 }
 
 function observationSentence({ node, time, index, isPrinted, fields }: CitedObservation): string {
-  const shown = Object.entries(fields).map(
+  const fieldTexts = Object.entries(fields).map(
     ([name, value]) => `${name} ${typeof value === 'string' ? value : JSON.stringify(value)}`,
   );
-  const text = elideMiddle(shown.join(', '), MAX_FIELDS_TEXT_LENGTH);
+  const text = elideMiddle(fieldTexts.join(', '), MAX_FIELDS_TEXT_LENGTH);
   return `At ${(time / 1e9).toFixed(3)} s, ${node} ${isPrinted ? 'printed' : 'reported'} ${text} (op ${index}).`;
 }

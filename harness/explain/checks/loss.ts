@@ -25,15 +25,15 @@ export function lossSentences(
   const byNode = new Map<string | undefined, ObservedOperation[]>();
   for (const { write } of lost.toSorted((a, b) => a.write.end - b.write.end))
     if (!byNode.get(write.node)?.push(write)) byNode.set(write.node, [write]);
-  const among = total > lost.length ? `the first ${lost.length}` : 'them';
+  const subsetText = total > lost.length ? `the first ${lost.length}` : 'them';
   const acknowledgements = [...byNode].slice(0, MAX_NODES).map(([node, writes]) => {
-    const [first, last, by] = [writes[0]!, writes.at(-1)!, node === undefined ? '' : ` by ${node}`];
+    const [first, last, nodeSuffix] = [writes[0]!, writes.at(-1)!, node === undefined ? '' : ` by ${node}`];
     if (writes.length === 1)
-      return `${capitalize(describeOperation(first))} was acknowledged${by}${completedAt(first)}.`;
+      return `${capitalize(describeOperation(first))} was acknowledged${nodeSuffix}${completedAt(first)}.`;
     const [from, to] = last.completed ? [seconds(first.completed!), seconds(last.completed)] : [];
     const period = to === undefined ? '' : from === to ? ` at ${to}` : ` from ${from} to ${to}`;
-    const subject = writes.length === total ? 'They' : `${writes.length} of ${among}`;
-    return `${subject} were acknowledged${by}${period}, starting with ${describeOperation(first)}.`;
+    const subject = writes.length === total ? 'They' : `${writes.length} of ${subsetText}`;
+    return `${subject} were acknowledged${nodeSuffix}${period}, starting with ${describeOperation(first)}.`;
   });
   const values = joinWithAnd(
     lost.slice(0, 3).map(({ text }) => text),
@@ -48,31 +48,31 @@ export function lossSentences(
 
 /** Describes an operation and its response, such as `process 2's read (op 9), answered by n2 at 1.200 s`. */
 export function describeResponse(read: ObservedOperation): string {
-  const how = `${read.node === undefined ? '' : ` by ${read.node}`}${completedAt(read)}`;
-  return `${describeOperation(read)}${how && `, answered${how}`}`;
+  const nodeAndTime = `${read.node === undefined ? '' : ` by ${read.node}`}${completedAt(read)}`;
+  return `${describeOperation(read)}${nodeAndTime && `, answered${nodeAndTime}`}`;
 }
 
 export function lostAppends({ details }: CheckResult): ViolationExplainer {
   const { first, count } = (details as DurabilityDetails).lost;
-  const wanted = new Set(first.flatMap(({ op, read }) => [op, read]));
+  const citedIndices = new Set(first.flatMap(({ op, read }) => [op, read]));
   return {
-    retain: (act) => (wanted.has(act.op) ? act : undefined),
-    explain(acts) {
-      const find = (index: number): ObservedOperation => acts.find(({ op }) => op === index)!;
+    retain: (operation) => (citedIndices.has(operation.op) ? operation : undefined),
+    explain(operations) {
+      const find = (index: number): ObservedOperation => operations.find(({ op }) => op === index)!;
       const lost = first.map(({ key, element, op }) => ({
         text: `${displayValue(element)} in ${key}`,
         write: find(op),
       }));
       const { key, element, read, reads } = first[0]!;
-      const which =
+      const readsText =
         reads === 1 ? `the final read of ${key}` : `all ${reads} final reads of ${key}, the last of which is`;
       return {
         pattern: 'lost append',
         sentences: [
           ...lossSentences('append', lost, count),
-          `${displayValue(element)} is missing from ${which}${reads === 1 ? ',' : ''} ${describeResponse(find(read))}.`,
+          `${displayValue(element)} is missing from ${readsText}${reads === 1 ? ',' : ''} ${describeResponse(find(read))}.`,
         ],
-        cited: acts,
+        citedOperations: operations,
         isLoss: true,
       };
     },

@@ -14,31 +14,31 @@ import { capitalize, outcomeSentence, firstInvalidObject, type ViolationExplaine
 function explainerForOperations(
   pattern: string,
   ends: readonly number[],
-  explain: (acts: readonly ObservedOperation[]) => readonly string[],
+  explain: (operations: readonly ObservedOperation[]) => readonly string[],
 ): ViolationExplainer {
   return {
-    retain: (act) => (ends.includes(act.end) ? act : undefined),
-    explain(acts) {
-      const cited = ends.map((end) => acts.find((act) => act.end === end)!);
-      return { pattern, sentences: explain(cited), cited };
+    retain: (operation) => (ends.includes(operation.end) ? operation : undefined),
+    explain(operations) {
+      const citedOperations = ends.map((end) => operations.find((operation) => operation.end === end)!);
+      return { pattern, sentences: explain(citedOperations), citedOperations };
     },
   };
 }
 
 export function ticksCheckExplainer(check: CheckResult): ViolationExplainer {
   const { before, told, after, then } = firstInvalidObject<TicksDetails>(check).details.backwards.first[0]!;
-  return explainerForOperations('time went back', [before, after], (acts) => [
-    ...acts.map(outcomeSentence),
-    `Op ${acts[1]!.op} was invoked after op ${acts[0]!.op} had completed, but returned a time that is earlier by ${told - then}.`,
+  return explainerForOperations('time went back', [before, after], (operations) => [
+    ...operations.map(outcomeSentence),
+    `Op ${operations[1]!.op} was invoked after op ${operations[0]!.op} had completed, but returned a time that is earlier by ${told - then}.`,
   ]);
 }
 
 export function uniqueIdsExplainer(check: CheckResult): ViolationExplainer {
   const { id, times, to } = firstInvalidObject<UniqueIdsDetails>(check).details.duplicated.first[0]!;
-  return explainerForOperations('duplicate id', [to[0]!.index, to[1]!.index], (acts) => {
-    const [first, second] = acts as [ObservedOperation, ObservedOperation];
+  return explainerForOperations('duplicate id', [to[0]!.index, to[1]!.index], (operations) => {
+    const [first, second] = operations as [ObservedOperation, ObservedOperation];
     return [
-      ...acts.map(outcomeSentence),
+      ...operations.map(outcomeSentence),
       isBefore(first, second)
         ? `Op ${second.op} was invoked after op ${first.op} had completed.`
         : `Op ${first.op} and op ${second.op} were concurrent.`,
@@ -49,8 +49,8 @@ export function uniqueIdsExplainer(check: CheckResult): ViolationExplainer {
 
 export function echoExplainer(check: CheckResult): ViolationExplainer {
   const { index, said, answered: got } = firstInvalidObject<EchoDetails>(check).details.wrong.first[0]!;
-  return explainerForOperations('wrong echo', [index], ([act]) => [
-    `${capitalize(describeResponse(act!))}, returned ${displayValue(got)} instead of its argument.`,
+  return explainerForOperations('wrong echo', [index], ([operation]) => [
+    `${capitalize(describeResponse(operation!))}, returned ${displayValue(got)} instead of its argument.`,
     ...(differsOnlyInType(said, got)
       ? [`The argument was ${describeType(said)}, and the result is ${describeType(got)}.`]
       : []),

@@ -9,17 +9,17 @@ import { isSameValue, displayValue } from '../value.ts';
 
 export interface CheckExplanation extends ViolationText {
   /** The operations that the sentences cite. Faults between the first and the last of them are reported. */
-  readonly cited: readonly ObservedOperation[];
+  readonly citedOperations: readonly ObservedOperation[];
   readonly isLoss?: boolean;
-  /** Replaces the op indexes and nodes of `cited`, for an account that cites no client operations. */
+  /** Replaces the op indexes and nodes of `citedOperations`, for an account that cites no client operations. */
   readonly span?: ProofSpan;
 }
 
 export interface ViolationExplainer {
   /** Called as each operation ends. Returns the operation to retain, if any. `completion` is an op index. */
-  retain(act: ObservedOperation, completion: number | undefined): ObservedOperation | undefined;
-  /** Builds the explanation from `acts`, the retained operations in invocation order. */
-  explain(acts: readonly ObservedOperation[]): CheckExplanation | undefined;
+  retain(operation: ObservedOperation, completion: number | undefined): ObservedOperation | undefined;
+  /** Builds the explanation from `operations`, the retained operations in invocation order. */
+  explain(operations: readonly ObservedOperation[]): CheckExplanation | undefined;
 }
 
 /** Returns the first invalid object of a checker that judges each key separately. */
@@ -31,8 +31,8 @@ export function firstInvalidObject<Details extends Json>({
 }
 
 /** Describes an operation's result, such as `Process 2's read (op 9) returned 7 on n2 at 1.200 s.` */
-export function outcomeSentence(act: ObservedOperation): string {
-  const { outcome, result, value, node, error } = act;
+export function outcomeSentence(operation: ObservedOperation): string {
+  const { outcome, result, value, node, error } = operation;
   const hasResult = value === null || (result !== null && !isSameValue(result, value));
   const ended =
     outcome === 'ok'
@@ -40,7 +40,7 @@ export function outcomeSentence(act: ObservedOperation): string {
         ? `returned ${displayValue(result)}`
         : 'was acknowledged'
       : `${outcome === 'unknown' ? 'ended with an unknown outcome' : 'failed'}${error === undefined ? '' : ` (${error})`}`;
-  return `${capitalize(describeOperation(act))} ${ended}${node === undefined ? '' : ` on ${node}`}${completedAt(act)}.`;
+  return `${capitalize(describeOperation(operation))} ${ended}${node === undefined ? '' : ` on ${node}`}${completedAt(operation)}.`;
 }
 
 export function capitalize(text: string): string {

@@ -129,11 +129,13 @@ function showsChange(
   return changesAt(record, position).some((one) => siblings.includes(one));
 }
 
-function matchesStreamAction(record: Record, what: string): boolean {
-  const number = Number(/\d+$/.exec(what)![0]);
-  if (what.startsWith('was opened')) return (record.value as { from?: number }).from === number;
-  if (what.startsWith('received position')) return changesAt(record, String(number)).length > 0;
-  const item = what.startsWith('received progress') ? { progress: number } : { ended: true, oldest: number };
+function matchesStreamAction(record: Record, actionText: string): boolean {
+  const number = Number(/\d+$/.exec(actionText)![0]);
+  if (actionText.startsWith('was opened')) return (record.value as { from?: number }).from === number;
+  if (actionText.startsWith('received position')) return changesAt(record, String(number)).length > 0;
+  const item = actionText.startsWith('received progress')
+    ? { progress: number }
+    : { ended: true, oldest: number };
   return itemsOf(record).some((one) => JSON.stringify(one) === JSON.stringify(item));
 }
 
@@ -174,15 +176,15 @@ const WATCH_CLAIMS: readonly SentenceCheck<ClaimContext>[] = [
     ([poll, change, position], context) => {
       const writes = context.records.filter((one) => writesOf(one).includes(change!));
       // Each deletion of unknown outcome can account for one further position.
-      const placed = new Set(writes.map(({ result }) => result));
+      const writtenPositions = new Set(writes.map(({ result }) => result));
       const events = context.records
         .filter(({ end }) => end <= recordAt(poll, context).end)
         .flatMap(eventsOf);
       const unplaced = events.filter(
-        (one) => textOf(one.key, one.value) === change && !placed.has(one.position),
+        (one) => textOf(one.key, one.value) === change && !writtenPositions.has(one.position),
       );
       return (
-        !placed.has(Number(position)) &&
+        !writtenPositions.has(Number(position)) &&
         writes.filter(({ type }) => type === 'info').length <
           new Set(unplaced.map((one) => one.position)).size
       );
@@ -206,7 +208,7 @@ const WATCH_CLAIMS: readonly SentenceCheck<ClaimContext>[] = [
   ],
   [
     /^Stream \w+ (was opened|received) .*?(\d+) in op \d+, and then received position (\d+) in op \d+\.$/,
-    ([how, before, after]) => Number(after) < Number(before) + (how === 'received' ? 1 : 0),
+    ([phrase, before, after]) => Number(after) < Number(before) + (phrase === 'received' ? 1 : 0),
   ],
   [
     joinPatterns(
@@ -266,7 +268,9 @@ const LEASE_CLAIMS: readonly SentenceCheck<ClaimContext>[] = [
     ([holder, key, time, op, old], context) => {
       const acquire = recordAt(op, context);
       const isLater = Number(acquireOf(old, context).result) < Number(acquire.result);
-      return isOk(acquire, 'acquire', holder) && acquire.key === key && acquire.completed === time && isLater;
+      return (
+        isOk(acquire, 'acquire', holder) && acquire.key === key && acquire.completionTime === time && isLater
+      );
     },
   ],
   [
@@ -280,8 +284,8 @@ const LEASE_CLAIMS: readonly SentenceCheck<ClaimContext>[] = [
       return (
         Number(before) <= Number(until) &&
         (isOk(renewal, 'renew', holder) || isOk(renewal, 'acquire', holder)) &&
-        Number(until) < Number(renewal.invoked) + 0.2 &&
-        ends.every(({ invoked }) => Number(invoked) >= Number(until))
+        Number(until) < Number(renewal.invocationTime) + 0.2 &&
+        ends.every(({ invocationTime }) => Number(invocationTime) >= Number(until))
       );
     },
   ],
@@ -295,7 +299,7 @@ const LEASE_CLAIMS: readonly SentenceCheck<ClaimContext>[] = [
     ([holder, same, time, op], context) =>
       holder === same &&
       isOk(recordAt(op, context), 'revoke', holder) &&
-      recordAt(op, context).completed === time,
+      recordAt(op, context).completionTime === time,
   ],
   [
     /^(h\d+) read the resource after op (\d+) and wrote it back at op (\d+), which undid the write of (h\d+) at op (\d+)\.$/,
@@ -319,10 +323,10 @@ const CLAIMS: readonly SentenceCheck<ClaimContext>[] = [
     ([op, process, f, key, invoked, ending, node, completed], context) => {
       const one = recordAt(op, context);
       return (
-        [one.process, one.f, one.key, one.invoked, one.node].join() ===
+        [one.process, one.f, one.key, one.invocationTime, one.node].join() ===
           [process, f, key, invoked, node].join() &&
         OUTCOME_PHRASES[one.type as keyof typeof OUTCOME_PHRASES] === ending &&
-        (completed ?? one.completed) === one.completed
+        (completed ?? one.completionTime) === one.completionTime
       );
     },
   ],
@@ -354,13 +358,15 @@ test.for([
       for (const op of ops) explainer.push(op);
       const finding = explainer.finish();
       patterns.add(finding.pattern);
-      const wrong = unverifiedSentences(finding.sentences, CLAIMS, {
+      const falseSentences = unverifiedSentences(finding.sentences, CLAIMS, {
         ops,
         records: recordsOf(ops),
-        revealed: Infinity,
+        violationIndex: Infinity,
       });
-      if (wrong.length > 0)
-        expect(wrong, [`seed ${seed}`, ...ops.map((op) => JSON.stringify(op))].join('\n')).toEqual([]);
+      if (falseSentences.length > 0)
+        expect(falseSentences, [`seed ${seed}`, ...ops.map((op) => JSON.stringify(op))].join('\n')).toEqual(
+          [],
+        );
     }
     expect([...patterns]).toHaveLength(kinds);
   },

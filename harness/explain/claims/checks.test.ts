@@ -95,7 +95,7 @@ interface ClaimContext extends FaultContext {
   readonly records: readonly Record[];
   /** The operation that the latest sentence about a result cites, and the first such operation. */
   readonly subject: Record;
-  readonly first: Record;
+  readonly firstSubject: Record;
 }
 
 const recordAt = (op: string | undefined, { records }: ClaimContext): Record =>
@@ -112,7 +112,7 @@ const writersOf = (value: string, key: string, { records }: ClaimContext): numbe
   );
 
 /** Returns the additions that were acknowledged before the read began, and the others that may count. */
-function additionsAroundRead({ records, first: read }: ClaimContext): readonly [Record[], Record[]] {
+function additionsAroundRead({ records, firstSubject: read }: ClaimContext): readonly [Record[], Record[]] {
   const all = records.filter(({ f, type, op }) => f === 'add' && type !== 'fail' && op < read.end);
   return [
     all.filter(({ end }) => end < read.op).sort((a, b) => a.end - b.end),
@@ -122,9 +122,9 @@ function additionsAroundRead({ records, first: read }: ClaimContext): readonly [
 
 /** Returns the least and greatest value that the counter can have just after op `index`. */
 function boundsAt(index: number, { records }: ClaimContext): readonly number[] {
-  const begun = records.filter(({ f, type, op }) => f === 'add' && type !== 'fail' && op <= index);
+  const invokedAdds = records.filter(({ f, type, op }) => f === 'add' && type !== 'fail' && op <= index);
   return [Math.min, Math.max].map((pick) =>
-    sum(begun.map(({ value, end }) => (end <= index ? value : pick(0, Number(value))))),
+    sum(invokedAdds.map(({ value, end }) => (end <= index ? value : pick(0, Number(value))))),
   );
 }
 
@@ -148,17 +148,17 @@ const CLAIMS: readonly SentenceCheck<ClaimContext & { readonly cited: readonly R
   ...FAULT_CLAIMS,
   [
     /\(op (\d+)\) returned (\S+) on (n\d) at (\S+) s\.$/,
-    ([op, ...said], context) =>
+    ([op, ...captures], context) =>
       [
         formatValue(recordAt(op, context).result),
         recordAt(op, context).node,
-        recordAt(op, context).completed,
-      ].join() === said.join(),
+        recordAt(op, context).completionTime,
+      ].join() === captures.join(),
   ],
   [
     /\(op (\d+)\), answered by (n\d) at (\S+) s/,
     ([op, node, time], context) =>
-      recordAt(op, context).node === node && recordAt(op, context).completed === time,
+      recordAt(op, context).node === node && recordAt(op, context).completionTime === time,
   ],
   [
     / s, returned (\S+?)(?: instead of its argument)?\.$/,
@@ -175,45 +175,54 @@ const CLAIMS: readonly SentenceCheck<ClaimContext & { readonly cited: readonly R
     /^Transfers never change the total, which was (\S+) in .*?\(op (\d+)\)/,
     ([said, op], context) =>
       totalBalanceOf(recordAt(op, context)) === Number(said) &&
-      totalBalanceOf(context.first) !== Number(said),
+      totalBalanceOf(context.firstSubject) !== Number(said),
   ],
   [
     /^The difference is the amount of .*\(op (\d+)\), which had not been acknowledged when the read began\.$/,
     ([op], context) => {
       const { value, end, type } = recordAt(op, context);
-      const difference = Math.abs(totalBalanceOf(context.first) - totalBalanceOf(okReads(context)[0]!));
-      return type !== 'fail' && end > context.first.op && (value as { amount: number }).amount === difference;
+      const difference = Math.abs(
+        totalBalanceOf(context.firstSubject) - totalBalanceOf(okReads(context)[0]!),
+      );
+      return (
+        type !== 'fail' &&
+        end > context.firstSubject.op &&
+        (value as { amount: number }).amount === difference
+      );
     },
   ],
   [
     /^The total is wrong in (\d+) reads?, and is (\S+) in the last read \(op (\d+)\)\.$/,
-    (said, context) => {
+    (captures, context) => {
       const reads = okReads(context);
-      const wrong = reads.filter((read) => totalBalanceOf(read) !== totalBalanceOf(reads[0]!));
-      return [wrong.length, totalBalanceOf(reads.at(-1)!), reads.at(-1)!.op].join() === said.join();
+      const wrongReads = reads.filter((read) => totalBalanceOf(read) !== totalBalanceOf(reads[0]!));
+      return [wrongReads.length, totalBalanceOf(reads.at(-1)!), reads.at(-1)!.op].join() === captures.join();
     },
   ],
   [/^No addition was acknowledged/, (_, context) => additionsAroundRead(context)[0].length === 0],
   [/^No other addition can/, (_, context) => additionsAroundRead(context)[1].length === 0],
   [
     /^The (\d+) additions? acknowledged .* totaled (\S+); the last was .*\(op (\d+)\)\.$/,
-    (said, context) => {
-      const [sure] = additionsAroundRead(context);
-      return [sure.length, sum(sure.map(({ value }) => value)), sure.at(-1)!.op].join() === said.join();
+    (captures, context) => {
+      const [certainAdds] = additionsAroundRead(context);
+      return (
+        [certainAdds.length, sum(certainAdds.map(({ value }) => value)), certainAdds.at(-1)!.op].join() ===
+        captures.join()
+      );
     },
   ],
   [
     /^The (\d+) other additions? that may .* add at most (\d+) and subtract at most (\d+)\.$/,
-    (said, context) => {
+    (captures, context) => {
       const amounts = additionsAroundRead(context)[1].map(({ value }) => Number(value));
       const limits = [1, -1].map((sign) => sum(amounts.map((amount) => Math.max(0, sign * amount))));
-      return [amounts.length, ...limits].join() === said.join();
+      return [amounts.length, ...limits].join() === captures.join();
     },
   ],
   [
     /^The counter was therefore (?:exactly|between) (\S+)(?: and (\S+))? throughout the read\.$/,
     ([lower, upper = lower], context) => {
-      const { op, end, result } = context.first;
+      const { op, end, result } = context.firstSubject;
       const all = Array.from({ length: end - op }, (_, offset) => boundsAt(op + offset, context)).flat();
       const isOutside = Number(result) < Number(lower) || Number(result) > Number(upper);
       return isOutside && all.every((bound) => bound >= Number(lower) && bound <= Number(upper));
@@ -225,7 +234,7 @@ const CLAIMS: readonly SentenceCheck<ClaimContext & { readonly cited: readonly R
   ],
   [
     /earlier by (\d+)\.$/,
-    ([by], { first, subject }) => Number(first.result) - Number(subject.result) === Number(by),
+    ([by], { firstSubject, subject }) => Number(firstSubject.result) - Number(subject.result) === Number(by),
   ],
   [
     /^Op (\d+) and op (\d+) were concurrent\.$/,
@@ -281,21 +290,21 @@ test.for(Object.keys(SERVERS) as (keyof typeof SERVERS)[])(
       explained++;
       const records = recordsOf(ops);
       const cited: Record[] = [];
-      const wrong = sentences.flatMap((sentence) => {
+      const falseSentences = sentences.flatMap((sentence) => {
         cited.push(...records.filter(({ op }) => op === Number(RESULT_PATTERN.exec(sentence)?.[1])));
-        const revealed = Math.max(...cited.map(({ end }) => end));
+        const violationIndex = Math.max(...cited.map(({ end }) => end));
         return unverifiedSentences([sentence], CLAIMS, {
           ops,
           records,
-          revealed,
+          violationIndex,
           cited,
-          first: cited[0]!,
+          firstSubject: cited[0]!,
           subject: cited.at(-1)!,
         });
       });
-      if (wrong.length > 0)
+      if (falseSentences.length > 0)
         expect(
-          wrong,
+          falseSentences,
           [`seed ${seed}`, ...sentences, ...ops.map((op) => JSON.stringify(op))].join('\n'),
         ).toEqual([]);
     }

@@ -13,7 +13,7 @@ export function withFaults(ops: readonly Op[], seed: number): readonly Op[] {
   let pending: Omit<Op, 'index' | 'time'>[] = [];
   const nextFault = (): typeof pending => {
     const [name, target, process] = [FAULTS[int(FAULTS.length)]!, node(), 'nemesis-0'];
-    const about = name === 'do' ? `compact on ${target}` : target;
+    const description = name === 'do' ? `compact on ${target}` : target;
     const loses = name === 'power-loss' || (name === 'crash' && int(3) === 0) ? 'unsynced' : 'nothing';
     const evidence = { lost: { [target]: { loses } } };
     return [
@@ -22,7 +22,7 @@ export function withFaults(ops: readonly Op[], seed: number): readonly Op[] {
         process,
         type: 'ok',
         f: `${name}.start`,
-        value: int(8) === 0 ? { skipped: 'no' } : { targets: [target], about },
+        value: int(8) === 0 ? { skipped: 'no' } : { targets: [target], about: description },
       },
       { process, type: 'invoke', f: `${name}.stop` },
       { process, type: 'ok', f: `${name}.stop`, value: { observed: true, evidence } },
@@ -43,7 +43,7 @@ export function withFaults(ops: readonly Op[], seed: number): readonly Op[] {
 export interface FaultContext {
   readonly ops: readonly Op[];
   /** Index of the completion that revealed the violation. */
-  readonly revealed: number;
+  readonly violationIndex: number;
 }
 
 /** Returns whether this fault on `node` became active at `from`, before the violation, and was stopped at `until`. */
@@ -54,9 +54,13 @@ function wasActive(
   until: string | undefined,
   context: FaultContext,
 ): boolean {
-  const { ops, revealed } = context;
+  const { ops, violationIndex } = context;
   const start = ops.find((op) => op.f === `${name}.start` && op.type === 'ok' && secondsOf(op) === from);
-  if (start === undefined || start.index > revealed || !JSON.stringify(start.value).includes(`["${node}"]`))
+  if (
+    start === undefined ||
+    start.index > violationIndex ||
+    !JSON.stringify(start.value).includes(`["${node}"]`)
+  )
     return false;
   const stop = ops.find((op) => op.index > start.index && op.f === `${name}.stop`);
   return name === 'do' || (stop && secondsOf(stop)) === until;
@@ -69,7 +73,7 @@ export const FAULT_CLAIMS: readonly SentenceCheck<FaultContext>[] = [
     new RegExp(
       String.raw`${NODE_PREFIX} had (been killed|lost power|been shut down) by (\S+) s(?: and was started again at (\S+) s)?\.$`,
     ),
-    ([node, how, from, until], context) => {
+    ([node, phrase, from, until], context) => {
       const start = context.ops.find((op) => secondsOf(op) === from)!;
       const end = context.ops.find(
         (op) => op.index > start.index && op.f.endsWith('.stop') && op.type === 'ok',
@@ -77,7 +81,7 @@ export const FAULT_CLAIMS: readonly SentenceCheck<FaultContext>[] = [
       const name = start.f.replace('.start', '');
       const crash = JSON.stringify(end?.value ?? null).includes('unsynced') ? 'lost power' : 'been killed';
       const expected = { crash, 'power-loss': 'lost power', shutdown: 'been shut down' }[name];
-      return how === expected && wasActive(name, node!, from!, until, context);
+      return phrase === expected && wasActive(name, node!, from!, until, context);
     },
   ],
   [
@@ -89,11 +93,15 @@ export const FAULT_CLAIMS: readonly SentenceCheck<FaultContext>[] = [
     new RegExp(String.raw`${NODE_PREFIX} had run the action compact by (\S+) s\.$`),
     ([node, from], context) => wasActive('do', node!, from!, undefined, context),
   ],
-  [/^(n\d), which gave this answer,/, ([node], { ops, revealed }) => ops[revealed]!.node === node],
+  [
+    /^(n\d), which gave this answer,/,
+    ([node], { ops, violationIndex }) => ops[violationIndex]!.node === node,
+  ],
   [
     /^The same period had (\d+) more faults?\.$/,
-    ([count], { ops, revealed }) =>
-      ops.filter(({ f, type, index }) => f.endsWith('.start') && type === 'ok' && index < revealed).length >=
+    ([count], { ops, violationIndex }) =>
+      ops.filter(({ f, type, index }) => f.endsWith('.start') && type === 'ok' && index < violationIndex)
+        .length >=
       Number(count) + 3,
   ],
 ];

@@ -16,8 +16,8 @@ export interface Record {
   readonly value: Json;
   readonly result: Json;
   /** The invocation time in seconds, as explanations print it. */
-  readonly invoked: string;
-  readonly completed: string;
+  readonly invocationTime: string;
+  readonly completionTime: string;
 }
 
 export const secondsOf = ({ time }: Op): string => (time / 1e9).toFixed(3);
@@ -38,8 +38,8 @@ export function recordsOf(ops: readonly Op[]): readonly Record[] {
         key: op.key,
         value: op.value ?? null,
         result: completion?.value ?? null,
-        invoked: secondsOf(op),
-        completed: completion === undefined ? '' : secondsOf(completion),
+        invocationTime: secondsOf(op),
+        completionTime: completion === undefined ? '' : secondsOf(completion),
       },
     ];
   });

@@ -14,7 +14,7 @@ const OPERATION_COUNT = 10;
 function randomSet(seed: number): readonly Op[] {
   const { int } = createRandom(seed);
   const ops: Omit<Op, 'index' | 'time'>[] = [];
-  const held = new Set<number>();
+  const storedElements = new Set<number>();
   const open = new Map<number, number | 'read'>();
   const processes = [0, 1, 2];
   for (let started = 0; started < OPERATION_COUNT || open.size > 0;) {
@@ -33,16 +33,16 @@ function randomSet(seed: number): readonly Op[] {
     const type = (['fail', 'info'] as const)[int(8)] ?? 'ok';
     if (type === 'info') processes[slot] = process + processes.length;
     if (value === 'read') {
-      const elements = [...held, ...(int(3) === 0 ? [int(OPERATION_COUNT + 1)] : [])];
+      const elements = [...storedElements, ...(int(3) === 0 ? [int(OPERATION_COUNT + 1)] : [])];
       ops.push({ process, type, f: 'read', ...(type === 'ok' && { value: elements }) });
       continue;
     }
-    if (type === 'ok' ? int(seed % 2 === 0 ? 3 : 30) > 0 : int(3) === 0) held.add(value);
+    if (type === 'ok' ? int(seed % 2 === 0 ? 3 : 30) > 0 : int(3) === 0) storedElements.add(value);
     ops.push({ process, type, f: 'add', value });
   }
   ops.push(
     { process: 99, type: 'invoke', f: 'read' },
-    { process: 99, type: 'ok', f: 'read', value: [...held] },
+    { process: 99, type: 'ok', f: 'read', value: [...storedElements] },
   );
   return ops.map((op, index) => ({ ...op, index, time: index }));
 }
@@ -70,13 +70,13 @@ const CLAIMS: readonly SentenceCheck<ClaimContext>[] = [
   [
     /^Process \d+'s add of \d+ \(op (\d+)\) was acknowledged by (n\d) at (\S+) s\.$/,
     ([op, node, time], { lost }) =>
-      lost.some((add) => add.op === Number(op) && add.node === node && add.completed === time),
+      lost.some((add) => add.op === Number(op) && add.node === node && add.completionTime === time),
   ],
   [
     /^(?:(\d+) of them|They) were acknowledged by (n\d) (?:from (\S+) s to|at) (\S+) s, starting with .*\(op (\d+)\)\.$/,
     ([count, node, from, until, op], { lost }) => {
       const adds = lost.filter((add) => add.node === node).sort((a, b) => a.end - b.end);
-      const found = [adds.length, adds[0]?.completed, adds.at(-1)?.completed, adds[0]?.op];
+      const found = [adds.length, adds[0]?.completionTime, adds.at(-1)?.completionTime, adds[0]?.op];
       return found.join() === [count ?? lost.length, from ?? until, until, op].join();
     },
   ],
@@ -96,7 +96,8 @@ const CLAIMS: readonly SentenceCheck<ClaimContext>[] = [
     /\(op (\d+)\), answered by (n\d) at (\S+) s/,
     ([op, node, time], { records }) =>
       records.some(
-        (one) => one.op === Number(op) && one.type === 'ok' && one.node === node && one.completed === time,
+        (one) =>
+          one.op === Number(op) && one.type === 'ok' && one.node === node && one.completionTime === time,
       ),
   ],
   [/^(\d+) was returned to /, ([element], { read }) => countCopies(read!, Number(element)) > 0],
@@ -109,7 +110,7 @@ const CLAIMS: readonly SentenceCheck<ClaimContext>[] = [
     /^(\d+) was added only after this operation had completed, by .*, invoked at (\S+) s\.$/,
     ([element, time], context) => {
       const [add] = addsOf(element, context);
-      return add?.invoked === time && add!.type !== 'fail' && add!.op > context.read!.end;
+      return add?.invocationTime === time && add!.type !== 'fail' && add!.op > context.read!.end;
     },
   ],
   [
@@ -155,14 +156,14 @@ test.for(['set', 'set-full'] as const)(
         sentences.some((one) => one.includes(`(op ${op}), was reported`)),
       );
       const shows = pattern === 'lost element' ? records.at(-1) : read;
-      const revealed = Math.max(shows?.end ?? 0, ...failed.map(({ end }) => end));
-      const wrong = [
-        ...unverifiedSentences(sentences, CLAIMS, { ops, records, lost, read, revealed }),
+      const violationIndex = Math.max(shows?.end ?? 0, ...failed.map(({ end }) => end));
+      const falseSentences = [
+        ...unverifiedSentences(sentences, CLAIMS, { ops, records, lost, read, violationIndex }),
         ...sentences.filter((sentence) => !citesCorrectly(sentence, records)),
       ];
-      if (wrong.length === 0) continue;
+      if (falseSentences.length === 0) continue;
       const history = ops.map((op) => JSON.stringify(op));
-      expect(wrong, [`seed ${seed}`, ...sentences, ...history].join('\n')).toEqual([]);
+      expect(falseSentences, [`seed ${seed}`, ...sentences, ...history].join('\n')).toEqual([]);
     }
     expect([...patterns]).toEqual(expect.arrayContaining(['lost element', 'dirty read']));
   },

@@ -40,7 +40,7 @@ function corruptHistory(ops: readonly Op[], seed: number): readonly Op[] {
 interface ClaimContext extends FaultContext {
   readonly records: readonly Record[];
   /** The transaction with a label such as `T2`. */
-  of(label: string | undefined): Record;
+  transactionLabelled(label: string | undefined): Record;
 }
 
 const stepsOf = ({ type, value, result }: Record): readonly Step[] =>
@@ -100,119 +100,143 @@ const CLAIMS: readonly SentenceCheck<ClaimContext>[] = [
   [/^No order of these|^If a transaction that timed out|^Suppose |^… and \d+ more steps/, () => true],
   [
     /^(T\d+) read (\d) from (\w), and no transaction \w+ that value/,
-    ([t, value, key], { of, records }) =>
-      sawValue(of(t), key, value) && !records.some((one) => wroteValue(one, key, value)),
+    ([t, value, key], { transactionLabelled, records }) =>
+      sawValue(transactionLabelled(t), key, value) && !records.some((one) => wroteValue(one, key, value)),
   ],
   [
     /^(T\d+) read (\d) from (\w) (twice|\d times), and (?:(T\d+) appended it once|no transaction)/,
-    ([t, value, key, often, writer], { of, records }) =>
-      readsOf(of(t), key).some(
+    ([t, value, key, often, writer], { transactionLabelled, records }) =>
+      readsOf(transactionLabelled(t), key).some(
         (list) => list.filter((one) => one === value).length === (often === 'twice' ? 2 : parseInt(often!)),
-      ) && records.find((one) => wroteValue(one, key, value)) === (writer && of(writer)),
+      ) && records.find((one) => wroteValue(one, key, value)) === (writer && transactionLabelled(writer)),
   ],
   [
     /^(T\d+) read (\d) from (\w), which (T\d+) (?:wrote|appended)/,
-    ([t, value, key, writer], { of }) => sawValue(of(t), key, value) && wroteValue(of(writer), key, value),
+    ([t, value, key, writer], { transactionLabelled }) =>
+      sawValue(transactionLabelled(t), key, value) && wroteValue(transactionLabelled(writer), key, value),
   ],
-  [/, and (T\d+) failed\.$/, ([t], { of }) => of(t).type === 'fail'],
+  [/, and (T\d+) failed\.$/, ([t], { transactionLabelled }) => transactionLabelled(t).type === 'fail'],
   [
     /^T\d+ read (\d) from (\w), which (T\d+) wrote and then replaced with (\d)/,
-    ([value, key, t, next], { of }) => matchesSteps(of(t), key, `w${value} .*w${next} `),
+    ([value, key, t, next], { transactionLabelled }) =>
+      matchesSteps(transactionLabelled(t), key, `w${value} .*w${next} `),
   ],
   [
     /^(T\d+) read (\d) from (\w) without (\d) next to it, although (T\d+) appended both/,
-    ([t, value, key, next, writer], { of }) =>
-      readsOf(of(t), key).some((list) => list.some((one, at) => one === value && list[at + 1] !== next)) &&
-      matchesSteps(of(writer), key, `w${value} .*w${next} `),
+    ([t, value, key, next, writer], { transactionLabelled }) =>
+      readsOf(transactionLabelled(t), key).some((list) =>
+        list.some((one, at) => one === value && list[at + 1] !== next),
+      ) && matchesSteps(transactionLabelled(writer), key, `w${value} .*w${next} `),
   ],
   [
     /^(T\d+) read (\d) from (\w) before it \w+ that value itself/,
-    ([t, value, key], { of }) => matchesSteps(of(t), key, `r\\S*${value}\\S* .*w${value} `),
+    ([t, value, key], { transactionLabelled }) =>
+      matchesSteps(transactionLabelled(t), key, `r\\S*${value}\\S* .*w${value} `),
   ],
   [
     /^(T\d+) read (\w) without (\d), which (T\d+) appended/,
-    ([t, key, value, writer], { of }) => missedValue(of(t), key, value) && wroteValue(of(writer), key, value),
+    ([t, key, value, writer], { transactionLabelled }) =>
+      missedValue(transactionLabelled(t), key, value) && wroteValue(transactionLabelled(writer), key, value),
   ],
   [
     /^(T\d+) and (T\d+) both read (?:the same|(\w+) from) (\w), and both/,
-    ([a, b, value, key], { of }) =>
+    ([a, b, value, key], { transactionLabelled }) =>
       [a, b].every(
-        (t) => writesOf(of(t), key).length > 0 && (value === undefined || sawValue(of(t), key, value)),
+        (t) =>
+          writesOf(transactionLabelled(t), key).length > 0 &&
+          (value === undefined || sawValue(transactionLabelled(t), key, value)),
       ) &&
-      readsOf(of(a), key).some((list) => readsOf(of(b), key).some((other) => other.join() === list.join())),
+      readsOf(transactionLabelled(a), key).some((list) =>
+        readsOf(transactionLabelled(b), key).some((other) => other.join() === list.join()),
+      ),
   ],
   [
     /^(T\d+) appended (\d) and then (\d) to (\w)\.$/,
-    ([t, a, b, key], { of }) => matchesSteps(of(t), key, `w${a} .*w${b} `),
+    ([t, a, b, key], { transactionLabelled }) => matchesSteps(transactionLabelled(t), key, `w${a} .*w${b} `),
   ],
   [
     /^(T\d+) read (\w) with (?:T\d+'s )?(\d) (before|without|and without) (?:T\d+'s )?(\d)/,
-    ([t, key, a, how, b], { of }) =>
-      readsOf(of(t), key).some(
+    ([t, key, a, phrase, b], { transactionLabelled }) =>
+      readsOf(transactionLabelled(t), key).some(
         (list) =>
           list.includes(a!) &&
-          (how === 'before' ? list.lastIndexOf(b!) > list.indexOf(a!) : !list.includes(b!)),
+          (phrase === 'before' ? list.lastIndexOf(b!) > list.indexOf(a!) : !list.includes(b!)),
       ),
   ],
   [
     /with (T\d+)'s (\d) .* (T\d+)'s (\d), so \1 appended to (\w) before \3\./,
-    ([one, a, other, b, key], { of }) => wroteValue(of(one), key, a) && wroteValue(of(other), key, b),
+    ([one, a, other, b, key], { transactionLabelled }) =>
+      wroteValue(transactionLabelled(one), key, a) && wroteValue(transactionLabelled(other), key, b),
   ],
   [
     /^(T\d+) read (\d) at the position in (\w) where (T\d+) read (\d)\./,
-    ([t, a, key, other, b], { of, records }) => {
-      const kept = (list: readonly string[]): readonly string[] =>
+    ([t, a, key, other, b], { transactionLabelled, records }) => {
+      const withoutFailed = (list: readonly string[]): readonly string[] =>
         list.filter((value) => !records.some((one) => one.type === 'fail' && wroteValue(one, key, value)));
-      return readsOf(of(t), key).some((list) =>
-        readsOf(of(other), key).some((theirs) =>
-          kept(list).some((value, at) => value === a && kept(theirs)[at] === b),
+      return readsOf(transactionLabelled(t), key).some((list) =>
+        readsOf(transactionLabelled(other), key).some((otherList) =>
+          withoutFailed(list).some((value, at) => value === a && withoutFailed(otherList)[at] === b),
         ),
       );
     },
   ],
   [
     /^(T\d+) read (\w+) from (\w) and then (\w+), without writing/,
-    ([t, a, key, b], { of }) => a !== b && matchesSteps(of(t), key, `r${a} r${b} `),
+    ([t, a, key, b], { transactionLabelled }) =>
+      a !== b && matchesSteps(transactionLabelled(t), key, `r${a} r${b} `),
   ],
   [
     /^(T\d+) wrote (\d) to (\w) and then read (\w+) from it/,
-    ([t, a, key, b], { of }) => a !== b && matchesSteps(of(t), key, `w${a} (r\\S* )*r${b} `),
+    ([t, a, key, b], { transactionLabelled }) =>
+      a !== b && matchesSteps(transactionLabelled(t), key, `w${a} (r\\S* )*r${b} `),
   ],
   [
     /^(T\d+) appended (\d) to (\w) and then read \3 without it/,
-    ([t, value, key], { of }) => matchesSteps(of(t), key, `w${value} .*r[^${value} ]* `),
+    ([t, value, key], { transactionLabelled }) =>
+      matchesSteps(transactionLabelled(t), key, `w${value} .*r[^${value} ]* `),
   ],
   [
     /^(T\d+) read (\w) twice, and (\d) (appeared|disappeared) between/,
-    ([t, key, value, how], { of }) => {
+    ([t, key, value, phrase], { transactionLabelled }) => {
       const [lacks, has] = [`r[^${value} ]* `, `r\\S*${value}\\S* `];
       const between = `(w[^${value}] )*`;
-      return matchesSteps(of(t), key, how === 'appeared' ? lacks + between + has : has + between + lacks);
+      return matchesSteps(
+        transactionLabelled(t),
+        key,
+        phrase === 'appeared' ? lacks + between + has : has + between + lacks,
+      );
     },
   ],
   [
     /^(T\d+) read (\w) twice, and the second read has the elements in/,
-    ([t, key], { of }) => readsOf(of(t), key).length > 1,
+    ([t, key], { transactionLabelled }) => readsOf(transactionLabelled(t), key).length > 1,
   ],
   [
     /^(T\d+) appended (.+) to (\w), and then read a list that does not end that way/,
-    ([t, values, key], { of }) => {
-      const own = values!.split(' and then ');
+    ([t, values, key], { transactionLabelled }) => {
+      const ownValues = values!.split(' and then ');
       return (
-        own.every((value) => wroteValue(of(t), key, value)) &&
-        readsOf(of(t), key).some((list) => !list.join().endsWith(own.join()))
+        ownValues.every((value) => wroteValue(transactionLabelled(t), key, value)) &&
+        readsOf(transactionLabelled(t), key).some((list) => !list.join().endsWith(ownValues.join()))
       );
     },
   ],
-  [/^(T\d+) (?:wrote|appended) (\d) to (\w)\.$/, ([t, value, key], { of }) => wroteValue(of(t), key, value)],
+  [
+    /^(T\d+) (?:wrote|appended) (\d) to (\w)\.$/,
+    ([t, value, key], { transactionLabelled }) => wroteValue(transactionLabelled(t), key, value),
+  ],
   [
     /^(T\d+) came after (T\d+) in the same session/,
-    ([b, a], { of }) => of(a).process === of(b).process && of(a).end < of(b).op,
+    ([b, a], { transactionLabelled }) =>
+      transactionLabelled(a).process === transactionLabelled(b).process &&
+      transactionLabelled(a).end < transactionLabelled(b).op,
   ],
   [
     /^(T\d+) ended \(op (\d+)\) before (T\d+) began \(op (\d+)\)/,
-    ([a, end, b, begin], { of }) =>
-      of(a).end === Number(end) && of(b).op === Number(begin) && of(a).end < of(b).op,
+    ([a, end, b, begin], { transactionLabelled }) =>
+      transactionLabelled(a).end === Number(end) &&
+      transactionLabelled(b).op === Number(begin) &&
+      transactionLabelled(a).end < transactionLabelled(b).op,
   ],
   [
     /^(\d+) acknowledged appends? to (\w) (?:is|are) lost: (\d)/,
@@ -221,41 +245,47 @@ const CLAIMS: readonly SentenceCheck<ClaimContext>[] = [
   ],
   [
     /^(T\d+)'s append of (\d) was acknowledged by (n\d) at (\S+) s/,
-    ([t, value, node, time], { of }) =>
-      of(t).type === 'ok' &&
-      of(t).node === node &&
-      of(t).completed === time &&
-      ['x', 'y'].some((key) => wroteValue(of(t), key, value)),
+    ([t, value, node, time], { transactionLabelled }) =>
+      transactionLabelled(t).type === 'ok' &&
+      transactionLabelled(t).node === node &&
+      transactionLabelled(t).completionTime === time &&
+      ['x', 'y'].some((key) => wroteValue(transactionLabelled(t), key, value)),
   ],
   [
     /^(T\d+) read (\d).* from (n\d)\.$/,
-    ([t, value, node], { of }) =>
-      of(t).node === node && ['x', 'y'].some((key) => sawValue(of(t), key, value)),
+    ([t, value, node], { transactionLabelled }) =>
+      transactionLabelled(t).node === node &&
+      ['x', 'y'].some((key) => sawValue(transactionLabelled(t), key, value)),
   ],
   [
     /^(T\d+), the last read of (\w), answered by (n\d),/,
-    ([t, key, node], context) => context.of(t) === lastRead(context, key) && context.of(t).node === node,
+    ([t, key, node], context) =>
+      context.transactionLabelled(t) === lastRead(context, key) &&
+      context.transactionLabelled(t).node === node,
   ],
   [
     /^(T\d+) came after T\d+ and read (\d) from (\w), which (T\d+) wrote/,
-    ([t, value, key, writer], { of }) => sawValue(of(t), key, value) && wroteValue(of(writer), key, value),
+    ([t, value, key, writer], { transactionLabelled }) =>
+      sawValue(transactionLabelled(t), key, value) && wroteValue(transactionLabelled(writer), key, value),
   ],
   [
     /^(T\d+) replaced (\w+) from (\w), which it had read/,
-    ([t, value, key], { of }) => matchesSteps(of(t), key, `r${value} .*w`),
+    ([t, value, key], { transactionLabelled }) => matchesSteps(transactionLabelled(t), key, `r${value} .*w`),
   ],
   [
     /so (T\d+) wrote to (\w) before (T\d+)\.$/,
-    ([a, key, b], { of }) => writesOf(of(a), key).length > 0 && writesOf(of(b), key).length > 0,
+    ([a, key, b], { transactionLabelled }) =>
+      writesOf(transactionLabelled(a), key).length > 0 && writesOf(transactionLabelled(b), key).length > 0,
   ],
   [
     /^(T\d+) read null from (\w), to which (T\d+) wrote/,
-    ([t, key, writer], { of }) => sawValue(of(t), key, 'null') && writesOf(of(writer), key).length > 0,
+    ([t, key, writer], { transactionLabelled }) =>
+      sawValue(transactionLabelled(t), key, 'null') && writesOf(transactionLabelled(writer), key).length > 0,
   ],
   [
     /^(T\d+) read (\d) from (\w), and (T\d+) wrote (\d) there later/,
-    ([t, value, key, writer, next], { of }) =>
-      sawValue(of(t), key, value) && wroteValue(of(writer), key, next),
+    ([t, value, key, writer, next], { transactionLabelled }) =>
+      sawValue(transactionLabelled(t), key, value) && wroteValue(transactionLabelled(writer), key, next),
   ],
 ];
 
@@ -285,10 +315,16 @@ test.for(['lists', 'registers'] as const)(
         titles.add(titleOf(anomaly));
         const { sentences, transactions } = anomaly;
         const rows = transactions.map(({ begin }) => records.find(({ op }) => op === begin)!);
-        const of = (label: string | undefined): Record => rows[Number(label!.slice(1)) - 1]!;
-        const revealed = Math.max(...transactions.map(({ begin, end }) => end ?? begin));
-        const wrong = unverifiedSentences(sentences, CLAIMS, { ops, records, of, revealed });
-        if (wrong.length > 0) expect(wrong, `${JSON.stringify(anomaly, null, 1)}\n${dump()}`).toEqual([]);
+        const transactionLabelled = (label: string | undefined): Record => rows[Number(label!.slice(1)) - 1]!;
+        const violationIndex = Math.max(...transactions.map(({ begin, end }) => end ?? begin));
+        const falseSentences = unverifiedSentences(sentences, CLAIMS, {
+          ops,
+          records,
+          transactionLabelled,
+          violationIndex,
+        });
+        if (falseSentences.length > 0)
+          expect(falseSentences, `${JSON.stringify(anomaly, null, 1)}\n${dump()}`).toEqual([]);
         expect(transactions.map(({ node, process }) => [node ?? undefined, process])).toEqual(
           rows.map(({ node, process }) => [node, process]),
         );

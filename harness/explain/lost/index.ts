@@ -52,8 +52,10 @@ export class LostElementExplainer {
         ended: op.time,
       });
     const fault = this.#faults.push(op);
-    const about = typeof op.value === 'object' && op.value !== null && 'about' in op.value && op.value.about;
-    if (fault !== undefined && typeof about === 'string') this.#faultDescriptions.set(fault, about);
+    const description =
+      typeof op.value === 'object' && op.value !== null && 'about' in op.value && op.value.about;
+    if (fault !== undefined && typeof description === 'string')
+      this.#faultDescriptions.set(fault, description);
   }
 
   /** `history` is the path of the history; the messages are in the same folder. */
@@ -62,14 +64,14 @@ export class LostElementExplainer {
     const explained = lost.first.slice(0, MAX_EXPLAINED_ELEMENTS);
     const file = findMessageLog(history);
     const carrying = file === undefined ? undefined : await this.#messagesContaining(explained, file);
-    const more = lost.count - explained.length;
+    const omittedCount = lost.count - explained.length;
     return {
       pattern: 'lost element',
       sentences: [
         ...explained.flatMap((element) =>
           this.#explainElement(element, carrying?.get(identityKey(element.element))),
         ),
-        ...(more > 0 ? [`${more} more ${more === 1 ? 'was' : 'were'} lost.`] : []),
+        ...(omittedCount > 0 ? [`${omittedCount} more ${omittedCount === 1 ? 'was' : 'were'} lost.`] : []),
       ],
     };
   }
@@ -79,13 +81,13 @@ export class LostElementExplainer {
     lost: readonly LostElement[],
     file: string,
   ): Promise<ReadonlyMap<number | string, SendAttempts>> {
-    const carried = new PayloadMatcher(this.#elements);
-    for await (const { message } of readMessages(file)) carried.learnFields(message.body);
+    const payloadMatcher = new PayloadMatcher(this.#elements);
+    for await (const { message } of readMessages(file)) payloadMatcher.learnFields(message.body);
     const found = new Map<number | string, RecordedMessage[]>(
       lost.map(({ element }) => [identityKey(element), []]),
     );
     for await (const recorded of readMessages(file)) {
-      const elements = carried.elementsIn(recorded.message.body);
+      const elements = payloadMatcher.elementsIn(recorded.message.body);
       for (const [element, messages] of found) if (elements.has(element)) messages.push(recorded);
     }
     for (const messages of found.values()) messages.sort((a, b) => a.sent - b.sent);
@@ -96,12 +98,12 @@ export class LostElementExplainer {
     { element, missing, acknowledged }: LostElement,
     messages: SendAttempts | undefined,
   ): string[] {
-    const where =
+    const originText =
       acknowledged === null
         ? 'seen in a read'
         : `acknowledged by ${acknowledged.node ?? 'a node'} at ${seconds(acknowledged.time)}`;
-    const begun = `${displayValue(element)}, ${where}, never reached`;
-    if (messages === undefined) return [`${begun} ${missing.join(', ')}.`];
+    const sentenceStart = `${displayValue(element)}, ${originText}, never reached`;
+    if (messages === undefined) return [`${sentenceStart} ${missing.join(', ')}.`];
     // Group nodes with the same cause.
     const byCause = new Map<string, string[]>();
     for (const node of missing) {
@@ -112,7 +114,7 @@ export class LostElementExplainer {
       ([one], [other]) => Number(one === NEVER_SENT_TEXT) - Number(other === NEVER_SENT_TEXT),
     );
     return causes.map(([cause, nodes], index) =>
-      index === 0 ? `${begun} ${nodes.join(', ')}: ${cause}.` : `Nor ${nodes.join(', ')}: ${cause}.`,
+      index === 0 ? `${sentenceStart} ${nodes.join(', ')}: ${cause}.` : `Nor ${nodes.join(', ')}: ${cause}.`,
     );
   }
 
@@ -120,11 +122,11 @@ export class LostElementExplainer {
     node: string,
     messages: SendAttempts,
     acknowledgedBy: string | undefined,
-    since: number | undefined,
+    sinceTime: number | undefined,
   ): string {
     const tries = messages.filter(({ message }) => message.dest === node && !isService(message.src));
-    if (node === acknowledgedBy && since !== undefined)
-      return `${node} acknowledged it, ${this.#describeLossOnNode(node, since)}`;
+    if (node === acknowledgedBy && sinceTime !== undefined)
+      return `${node} acknowledged it, ${this.#describeLossOnNode(node, sinceTime)}`;
     const arrivals = tries.filter(({ fate }) => fate === 'ok').sort((a, b) => a.at - b.at);
     const { began = Infinity, ended = Infinity } = this.#lastRead.get(node) ?? {};
     const arrived = arrivals.findLast(({ at }) => at < began) ?? arrivals[0];
@@ -138,26 +140,32 @@ export class LostElementExplainer {
     const last = tries.at(-1);
     if (last === undefined) return NEVER_SENT_TEXT;
     const senders = [...new Set(tries.map(({ message }) => message.src))];
-    const often = tries.length > senders.length ? ` ${tries.length} times` : '';
-    const when =
-      tries.length === 1 ? ` at ${seconds(last.sent)}` : `${often}, last at ${seconds(last.sent)},`;
-    return `${senders.join(' and ')} sent it${when} ${this.#describeDelivery(node, last)}, and did not send it again`;
+    const timesText = tries.length > senders.length ? ` ${tries.length} times` : '';
+    const timeText =
+      tries.length === 1 ? ` at ${seconds(last.sent)}` : `${timesText}, last at ${seconds(last.sent)},`;
+    return `${senders.join(' and ')} sent it${timeText} ${this.#describeDelivery(node, last)}, and did not send it again`;
   }
 
   #describeDelivery(node: string, { at, fate }: RecordedMessage): string {
     if (fate === 'lost') return 'and the network lost it';
     if (fate === 'down') return `while ${node} was down`;
-    const about = this.#activeFaults('partition', at).map((fault) => this.#faultDescriptions.get(fault));
-    return `into the partition${about[0] === undefined ? '' : ` ${about[0]}`}`;
+    const descriptions = this.#activeFaults('partition', at).map((fault) =>
+      this.#faultDescriptions.get(fault),
+    );
+    return `into the partition${descriptions[0] === undefined ? '' : ` ${descriptions[0]}`}`;
   }
 
-  /** Explains why a node that received the element at `since` did not return it in its last read. */
-  #describeLossOnNode(node: string, since: number): string {
+  /** Explains why a node that received the element at `sinceTime` did not return it in its last read. */
+  #describeLossOnNode(node: string, sinceTime: number): string {
     const read = this.#lastRead.get(node)?.ended ?? Infinity;
     const stop = this.#faults.faults.find((fault) => {
       const { from, targets } = fault;
       return (
-        stopKindOf(fault) && from >= since && from <= read && Array.isArray(targets) && targets.includes(node)
+        stopKindOf(fault) &&
+        from >= sinceTime &&
+        from <= read &&
+        Array.isArray(targets) &&
+        targets.includes(node)
       );
     });
     if (stop === undefined) return `but the last read of ${node} does not contain it`;
@@ -166,7 +174,7 @@ export class LostElementExplainer {
 
   #activeFaults(name: string, time: number): readonly Fault[] {
     return this.#faults.faults.filter(
-      (fault) => fault.name === name && fault.from <= time && (fault.until ?? Infinity) >= time,
+      (fault) => fault.name === name && fault.from <= time && (fault.endTime ?? Infinity) >= time,
     );
   }
 }

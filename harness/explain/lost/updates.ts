@@ -33,12 +33,14 @@ export class LostUpdates {
     const file = findMessageLog(history);
     const lost = file === undefined ? [] : findLostUpdates(await readServiceAccesses(file));
     if (lost.length === 0) return undefined;
-    const more = lost.length - MAX_DESCRIBED_UPDATES;
+    const omittedCount = lost.length - MAX_DESCRIBED_UPDATES;
     return {
       pattern: 'lost update',
       sentences: [
         ...lost.slice(0, MAX_DESCRIBED_UPDATES),
-        ...(more > 0 ? [`${more} more ${more === 1 ? 'was' : 'were'} lost in the same way.`] : []),
+        ...(omittedCount > 0
+          ? [`${omittedCount} more ${omittedCount === 1 ? 'was' : 'were'} lost in the same way.`]
+          : []),
       ],
     };
   }
@@ -47,7 +49,7 @@ export class LostUpdates {
 /** State of a key in a service: each node's last read, and the last write. */
 interface KeyAccesses {
   readonly reads: Map<string, ServiceAccess>;
-  last: ServiceAccess | undefined;
+  lastAccess: ServiceAccess | undefined;
 }
 
 /** Returns the nodes' reads and writes of services, in the order in which the services received them. */
@@ -76,18 +78,24 @@ function findLostUpdates(accesses: readonly ServiceAccess[]): readonly string[] 
   for (const access of accesses) {
     const { node, service, key, isWrite, at, value } = access;
     const name = `${service} ${JSON.stringify(key)}`;
-    const place: KeyAccesses = places.get(name) ?? { reads: new Map(), last: undefined };
-    places.set(name, place);
+    const keyAccesses: KeyAccesses = places.get(name) ?? { reads: new Map(), lastAccess: undefined };
+    places.set(name, keyAccesses);
     if (!isWrite) {
-      place.reads.set(node, access);
+      keyAccesses.reads.set(node, access);
       continue;
     }
-    const read = place.reads.get(node);
-    const { last } = place;
-    place.last = access;
-    if (read?.value === undefined || last === undefined || last.node === node || last.at < read.at) continue;
+    const read = keyAccesses.reads.get(node);
+    const { lastAccess } = keyAccesses;
+    keyAccesses.lastAccess = access;
+    if (
+      read?.value === undefined ||
+      lastAccess === undefined ||
+      lastAccess.node === node ||
+      lastAccess.at < read.at
+    )
+      continue;
     lost.push(
-      `${node} read ${displayValue(read.value)} from ${displayValue(key)} in ${service} at ${seconds(read.at)} and wrote ${displayValue(value ?? null)} there at ${seconds(at)}: that replaced the ${displayValue(last.value ?? null)} that ${last.node} had written at ${seconds(last.at)}.`,
+      `${node} read ${displayValue(read.value)} from ${displayValue(key)} in ${service} at ${seconds(read.at)} and wrote ${displayValue(value ?? null)} there at ${seconds(at)}: that replaced the ${displayValue(lastAccess.value ?? null)} that ${lastAccess.node} had written at ${seconds(lastAccess.at)}.`,
     );
   }
   return lost;

@@ -21,23 +21,23 @@ export function randomOps(name: string, seed: number): readonly Op[] {
   const model = models[name]!.make();
   const ops: Op[] = [];
   const doing = new Map<number, PendingStep>();
-  const gone = new Set<number>();
+  const endedProcesses = new Set<number>();
   let state = model.init();
   const record = (process: number, op: Omit<Op, 'index' | 'time' | 'process'>): void => {
     ops.push({ index: ops.length, time: ops.length * 1e7, process, ...op });
   };
   /** Applies an operation with a result that a correct object could return now. */
   const apply = (process: number, one: PendingStep): void => {
-    const asked = { ...one.input, process };
-    const legal = answers(one.input).filter((answer) => model.step(state, asked, answer) !== ILLEGAL);
+    const request = { ...one.input, process };
+    const legal = answers(one.input).filter((answer) => model.step(state, request, answer) !== ILLEGAL);
     one.answer = legal[int(Math.max(1, legal.length))] ?? { ok: false };
-    const next = model.step(state, asked, one.answer);
+    const next = model.step(state, request, one.answer);
     if (next !== ILLEGAL) state = next;
   };
   for (let started = 0; started < OPERATION_COUNT || doing.size > 0;) {
     const process = int(PROCESS_COUNT);
-    if (gone.has(process)) {
-      if (gone.size === PROCESS_COUNT) break;
+    if (endedProcesses.has(process)) {
+      if (endedProcesses.size === PROCESS_COUNT) break;
       continue;
     }
     const one = doing.get(process);
@@ -51,19 +51,19 @@ export function randomOps(name: string, seed: number): readonly Op[] {
     else {
       doing.delete(process);
       const { f, value } = one.input;
-      const asked = { f, ...(value !== undefined && { value }) };
+      const request = { f, ...(value !== undefined && { value }) };
       if (int(12) === 0) {
-        gone.add(process);
-        record(process, { type: 'info', ...asked });
+        endedProcesses.add(process);
+        record(process, { type: 'info', ...request });
         continue;
       }
       if (one.answer === undefined) apply(process, one);
       const all = answers(one.input);
       const answer = int(5) === 0 ? all[int(all.length)]! : one.answer!;
-      if (answer.value !== undefined) record(process, { type: 'ok', ...asked, value: answer.value });
-      else if (answer.ok !== false) record(process, { type: 'ok', ...asked });
+      if (answer.value !== undefined) record(process, { type: 'ok', ...request, value: answer.value });
+      else if (answer.ok !== false) record(process, { type: 'ok', ...request });
       else if (f === 'dequeue' || f === 'pop') record(process, { type: 'ok', f, value: null });
-      else record(process, { type: 'fail', ...asked, ...(f === 'cas' && { error: CAS_MISMATCH_ERROR }) });
+      else record(process, { type: 'fail', ...request, ...(f === 'cas' && { error: CAS_MISMATCH_ERROR }) });
     }
   }
   return ops;

@@ -12,21 +12,21 @@ import { Explainer, type Explanation } from '../index.ts';
 export function historyOf(lines: readonly string[]): Op[] {
   const doing = new Map<number, { readonly f: string; readonly key?: string; readonly value?: Json }>();
   return lines.map((line, index): Op => {
-    const [, who, word, key, rest] = /^(\d+) (\S+)(?: @(\S+))?(?: (.+))?$/.exec(line)!;
-    const [process, at] = [Number(who), { index, time: index * 1e7 }];
+    const [, processText, word, key, rest] = /^(\d+) (\S+)(?: @(\S+))?(?: (.+))?$/.exec(line)!;
+    const [process, at] = [Number(processText), { index, time: index * 1e7 }];
     if (word === 'ok' || word === 'fail' || word === 'info') {
-      const { value: _, ...asked } = doing.get(process)!;
-      const said =
+      const { value: _, ...requestFields } = doing.get(process)!;
+      const resultFields =
         rest === undefined ? {} : word === 'ok' ? { value: JSON.parse(rest) as Json } : { error: rest };
-      return { ...at, process, type: word as OpType, ...asked, ...said };
+      return { ...at, process, type: word as OpType, ...requestFields, ...resultFields };
     }
-    const asked = {
+    const request = {
       f: word!,
       ...(key !== undefined && { key }),
       ...(rest !== undefined && { value: JSON.parse(rest) as Json }),
     };
-    doing.set(process, asked);
-    return { ...at, process, type: 'invoke', ...asked };
+    doing.set(process, request);
+    return { ...at, process, type: 'invoke', ...request };
   });
 }
 

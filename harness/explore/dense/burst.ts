@@ -9,7 +9,7 @@ const BURST_SEED_PERCENT = 30;
 export function drawBurst(seed: number, time: number): Burst | undefined {
   const random = randomStream(seed, 'explore', 'burst');
   if (!chance(BURST_SEED_PERCENT, random)) return undefined;
-  const draw = (least: number, most: number): number => roundToThreeDigits(logUniform(least, most, random));
+  const draw = (min: number, max: number): number => roundToThreeDigits(logUniform(min, max, random));
   return {
     rate: draw(200, 800),
     after: draw(0.05 * time, 0.6 * time),

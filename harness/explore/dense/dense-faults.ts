@@ -40,41 +40,41 @@ export function drawDenseFaults(
   seed: number,
   lanes: number,
   space: FaultSpace,
-  scene: RunDimensions,
+  dimensions: RunDimensions,
 ): NemesisEntry[] {
   if (lanes === 0) return [];
   const random = (...part: readonly (string | number)[]): Random =>
     randomStream(seed, 'explore', 'dense', ...part);
-  const families = drawFamilies(space, scene, random('families'));
+  const families = drawFamilies(space, dimensions, random('families'));
   // While a node is cut off for long, frequent faults would keep the others from making progress.
   const pace =
-    drawCatchUpFaults(seed, lanes, space, scene).length > 0
+    drawCatchUpFaults(seed, lanes, space, dimensions).length > 0
       ? undefined
       : pick(FAULT_INTERVALS_MS, random('pace'));
   // Most seeds also begin calmly, since a system may need longer than the calm period at the end to recover.
-  const start = chance(20, random('start')) ? 0 : scene.time / 12;
+  const start = chance(20, random('start')) ? 0 : dimensions.time / 12;
   const periodic =
     pace === undefined
-      ? drawFaults(seed, lanes, space, { ...scene, time: faultEndTime(scene.time) }, families)
+      ? drawFaults(seed, lanes, space, { ...dimensions, time: faultEndTime(dimensions.time) }, families)
       : Array.from({ length: lanes }, (_, lane) =>
           drawPeriodic(
             pick(families, random('family', lane)),
-            { start, every: lanes * pace },
+            { start, interval: lanes * pace },
             space,
-            scene,
+            dimensions,
             random(lane),
           ),
         );
-  const actions = drawAction(space, scene, random('action'));
+  const actions = drawAction(space, dimensions, random('action'));
   return [
     ...periodic,
-    ...(pace === undefined ? [] : drawLongNodeOutage(families, scene, random('absence'))),
-    ...drawSlowLinks(space, scene, random('links')),
+    ...(pace === undefined ? [] : drawLongNodeOutage(families, dimensions, random('absence'))),
+    ...drawSlowLinks(space, dimensions, random('links')),
     ...actions,
     ...[50, 15].flatMap((percent, nth) => {
       const source = random('moment', nth);
       return chance(percent, source)
-        ? drawTriggeredFault(families, actions.length > 0, space, scene, source)
+        ? drawTriggeredFault(families, actions.length > 0, space, dimensions, source)
         : [];
     }),
   ];
@@ -87,45 +87,45 @@ function drawFamilies(
   random: Random,
 ): readonly FaultName[] {
   const local = families.filter((family) => !INTER_NODE_FAULTS.includes(family));
-  const able = nodes === 1 && local.length > 0 ? local : families;
-  const restarts = able.filter(isRestart);
-  const drawn = [
-    ...able.filter(
+  const eligibleFamilies = nodes === 1 && local.length > 0 ? local : families;
+  const restarts = eligibleFamilies.filter(isRestart);
+  const drawnFamilies = [
+    ...eligibleFamilies.filter(
       (family) => !isRestart(family) && chance(FAMILY_PERCENTAGES[family] ?? DEFAULT_FAMILY_PERCENT, random),
     ),
     ...(restarts.length > 0 && (nodes === 1 || chance(RESTART_SHARE, random))
       ? [pick(restarts, random), pick(restarts, random)]
       : []),
   ];
-  if (drawn.length === 0) return [able[0]!];
-  return drawn.includes('partition') ? [...drawn, 'partition'] : drawn;
+  if (drawnFamilies.length === 0) return [eligibleFamilies[0]!];
+  return drawnFamilies.includes('partition') ? [...drawnFamilies, 'partition'] : drawnFamilies;
 }
 
 function drawPeriodic(
   fault: FaultName,
-  { start, every: mean }: { readonly start: number; readonly every: number },
+  { start, interval: mean }: { readonly start: number; readonly interval: number },
   space: FaultSpace,
-  scene: RunDimensions,
+  dimensions: RunDimensions,
   random: Random,
 ): NemesisEntry {
-  const window = faultEndTime(scene.time) - start;
-  const every = Math.min(window, mean * logUniform(0.7, 1.5, random));
+  const window = faultEndTime(dimensions.time) - start;
+  const interval = Math.min(window, mean * logUniform(0.7, 1.5, random));
   if (canInterruptFileOperations(fault, space) && chance(FILE_TRIGGER_PERCENT, random))
-    return drawFileOperationFaults(fault, every, space, scene, random);
+    return drawFileOperationFaults(fault, interval, space, dimensions, random);
   // Short faults break connections and lose messages. Long ones outlast election timeouts.
-  const longest = every * pick([0.1, 0.65, 0.65, 0.65], random);
+  const longest = interval * pick([0.1, 0.65, 0.65, 0.65], random);
   const draw = (): DrawnFields =>
-    drawParameters(fault, { space, dimensions: scene, isTriggered: false, always: false, random });
+    drawParameters(fault, { space, dimensions, isTriggered: false, isAlwaysActive: false, random });
   let parameters = draw();
   for (let tries = 0; tries < 2 && MAJORITY_TARGETS.includes(parameters['target']); tries++)
     parameters = draw();
-  if (fault === 'partition' && scene.nodes > 1 && space.program?.hasRoles === true && chance(30, random))
+  if (fault === 'partition' && dimensions.nodes > 1 && space.program?.hasRoles === true && chance(30, random))
     parameters = { shape: 'isolate-leader', mode: pick(space.modes, random) };
   return nemesisEntry({
     fault,
     ...parameters,
-    after: formatRoundedDuration(start + (every * random.int(60)) / 100),
-    every: { min: formatRoundedDuration(0.7 * every), max: formatRoundedDuration(1.3 * every) },
+    after: formatRoundedDuration(start + (interval * random.int(60)) / 100),
+    every: { min: formatRoundedDuration(0.7 * interval), max: formatRoundedDuration(1.3 * interval) },
     for:
       isRestart(fault) && chance(30, random)
         ? '0s'
@@ -144,11 +144,11 @@ function drawLongNodeOutage(
   { nodes, time }: RunDimensions,
   random: Random,
 ): NemesisEntry[] {
-  const able = families.filter((family) => family === 'partition' || isRestart(family));
-  if (nodes < 3 || able.length === 0 || !chance(20, random)) return [];
-  const fault = pick(able, random);
-  const share = (least: number, most: number): string =>
-    formatRoundedDuration(faultEndTime(time) * logUniform(least, most, random));
+  const eligibleFamilies = families.filter((family) => family === 'partition' || isRestart(family));
+  if (nodes < 3 || eligibleFamilies.length === 0 || !chance(20, random)) return [];
+  const fault = pick(eligibleFamilies, random);
+  const share = (min: number, max: number): string =>
+    formatRoundedDuration(faultEndTime(time) * logUniform(min, max, random));
   const timing = { after: share(0.1, 0.2), for: share(0.35, 0.6), every: formatRoundedDuration(2 * time) };
   return [nemesisEntry({ fault, ...(fault === 'partition' && { shape: 'one' }), target: 'one', ...timing })];
 }
@@ -161,11 +161,11 @@ function drawSlowLinks(
 ): NemesisEntry[] {
   if (nodes === 1) return [];
   // An operation needs several messages in a row within its timeout.
-  const most = Math.min(160, opTimeout / 6);
+  const maxDelay = Math.min(160, opTimeout / 6);
   const share = (limit: number): string => `${roundToThreeDigits(logUniform(limit / 10, limit, random))}%`;
   const delay = {
-    delay: formatRoundedDuration(logUniform(most / 100, most / 8, random)),
-    jitter: formatRoundedDuration(logUniform(most / 16, most, random)),
+    delay: formatRoundedDuration(logUniform(maxDelay / 100, maxDelay / 8, random)),
+    jitter: formatRoundedDuration(logUniform(maxDelay / 16, maxDelay, random)),
   };
   const packet = { loss: share(10), duplicate: share(15), reorder: share(30) };
   return [
@@ -177,9 +177,9 @@ function drawSlowLinks(
 function drawAction({ program }: FaultSpace, { time }: RunDimensions, random: Random): NemesisEntry[] {
   const actions = program?.dense?.actions ?? [];
   if (actions.length === 0 || !chance(50, random)) return [];
-  const every = faultEndTime(time) * logUniform(0.15, 0.6, random);
+  const interval = faultEndTime(time) * logUniform(0.15, 0.6, random);
   const target = program?.hasRoles === true && chance(40, random) ? 'leader' : 'one';
   return [
-    nemesisEntry({ fault: 'do', run: pick(actions, random), target, every: formatRoundedDuration(every) }),
+    nemesisEntry({ fault: 'do', run: pick(actions, random), target, every: formatRoundedDuration(interval) }),
   ];
 }

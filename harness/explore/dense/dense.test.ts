@@ -6,7 +6,7 @@ import { randomStream } from '../../../nemesis/random.ts';
 import { timeSlots } from '../../../nemesis/schedule.ts';
 import { formatProblems, type Plan } from '../../plan/index.ts';
 import { resolvePlan } from '../../plan/resolve.ts';
-import { onFallback } from '../fallback.ts';
+import { planOnFallbackHost } from '../fallback.ts';
 import { catalogue as loaded } from '../fixtures/plans.ts';
 import { withOmissions } from '../omissions.ts';
 import type { SeedOutcome } from '../outcome.ts';
@@ -79,7 +79,7 @@ test('explore triggers periodic restarts on file operations only if the plan all
 
 test('every generated plan is valid, also on the host that it falls back to', { tags: ['deep'] }, () => {
   for (const plan of plans)
-    for (const one of [plan, onFallback(plan, 'netns')])
+    for (const one of [plan, planOnFallbackHost(plan, 'netns')])
       expect(revalidate(one, catalogue).problem).toBeUndefined();
 });
 
@@ -94,24 +94,24 @@ test('explore generates only disk slowdowns and small clock jumps, unless the pl
 });
 
 test('explore adds no clock faults to a plan whose check depends on time, and keeps its timeout', () => {
-  const some = plansOf(['system={ name: redis }', 'workload={ name: set }', 'durableAfter=1s']);
-  expect(entriesOf(some).filter(({ fault }) => fault === 'clock')).toEqual([]);
-  expect(distinctText(some.map(({ workload }) => String(workload.opTimeout)))).toBe('1000');
+  const drawnPlans = plansOf(['system={ name: redis }', 'workload={ name: set }', 'durableAfter=1s']);
+  expect(entriesOf(drawnPlans).filter(({ fault }) => fault === 'clock')).toEqual([]);
+  expect(distinctText(drawnPlans.map(({ workload }) => String(workload.opTimeout)))).toBe('1000');
 });
 
 test('explore adds no other faults to a plan that names its faults, not even on event triggers or during startup', () => {
-  const some = plansOf(['explore.faults=[pause]'], 60);
-  const entries = [...entriesOf(some), ...some.flatMap(({ startup }) => startup?.forming ?? [])];
+  const drawnPlans = plansOf(['explore.faults=[pause]'], 60);
+  const entries = [...entriesOf(drawnPlans), ...drawnPlans.flatMap(({ startup }) => startup?.forming ?? [])];
   expect(distinctText(entries.map(({ fault }) => fault))).toBe('pause');
 });
 
 test('with `dense: false`, seeds have only a few faults, of the kinds that a durable server must survive', () => {
-  const some = plansOf(['explore.dense=false'], 60);
-  expect(distinctText(entriesOf(some).map(({ fault }) => fault))).toBe(
+  const drawnPlans = plansOf(['explore.dense=false'], 60);
+  expect(distinctText(entriesOf(drawnPlans).map(({ fault }) => fault))).toBe(
     'crash partition pause power-loss shutdown',
   );
-  expect(momentsOf(some)).toBe('reply');
-  expect(some.filter(({ startup, workload }) => startup ?? workload.burst)).toEqual([]);
+  expect(momentsOf(drawnPlans)).toBe('reply');
+  expect(drawnPlans.filter(({ startup, workload }) => startup ?? workload.burst)).toEqual([]);
 });
 
 test.each([

@@ -35,21 +35,21 @@ export function drawTriggeredFault(
   families: readonly FaultName[],
   hasAction: boolean,
   space: FaultSpace,
-  scene: RunDimensions,
+  dimensions: RunDimensions,
   random: Random,
 ): NemesisEntry[] {
   const { hasRoles = false, dense } = space.program ?? {};
-  const able = families.filter(
-    (family) => isRestart(family) || family === 'pause' || (family === 'partition' && scene.nodes > 1),
+  const eligibleFamilies = families.filter(
+    (family) => isRestart(family) || family === 'pause' || (family === 'partition' && dimensions.nodes > 1),
   );
-  if (able.length === 0) return [];
-  const drawn = pick(able, random);
+  if (eligibleFamilies.length === 0) return [];
+  const drawnFamily = pick(eligibleFamilies, random);
   const triggers: readonly FaultTrigger[] = [
-    ...(hasRoles && scene.nodes > 1 ? statusTriggers(random) : []),
-    ...(dense?.stopsThreads === true && scene.nodes > 1 ? networkTriggers(random) : []),
+    ...(hasRoles && dimensions.nodes > 1 ? statusTriggers(random) : []),
+    ...(dense?.stopsThreads === true && dimensions.nodes > 1 ? networkTriggers(random) : []),
     ...(hasAction || dense?.hasOwnActions === true ? actionTriggers(random) : []),
     // Stopping a node right after a reply reveals whether the node replied before the data was durable.
-    ...(isRestart(drawn)
+    ...(isRestart(drawnFamily)
       ? [{ fields: { on: { after: 'reply', nth: logUniformInteger(1, 20, random) } } }]
       : []),
   ];
@@ -57,11 +57,11 @@ export function drawTriggeredFault(
   const { fields, isNetwork } = pick(triggers, random);
   const isReset =
     isNetwork && space.families.includes('partition') && space.modes.includes('reset') && chance(60, random);
-  const fault = isReset ? 'partition' : drawn;
+  const fault = isReset ? 'partition' : drawnFamily;
   const parameters = isReset
     ? { shape: 'one', mode: 'reset' }
-    : drawTriggeredParameters(fault, space, scene, random);
-  const longest = isReset ? 300 : Math.min(3000, scene.time / 4);
+    : drawTriggeredParameters(fault, space, dimensions, random);
+  const longest = isReset ? 300 : Math.min(3000, dimensions.time / 4);
   return [
     nemesisEntry({
       fault,
@@ -71,30 +71,30 @@ export function drawTriggeredFault(
         isRestart(fault) && chance(40, random)
           ? '0s'
           : formatRoundedDuration(logUniform(longest / 15, longest, random)),
-      every: formatRoundedDuration(logUniform(scene.time / 30, scene.time / 4, random)),
+      every: formatRoundedDuration(logUniform(dimensions.time / 30, dimensions.time / 4, random)),
     }),
   ];
 }
 
 /**
- * Returns a restart that recurs at a node's file operations, at most once in `every` ms. A node is idle at nearly all
+ * Returns a restart that recurs at a node's file operations, at most once in `interval` ms. A node is idle at nearly all
  * times, so a restart at a random time rarely interrupts a change of its files.
  */
 export function drawFileOperationFaults(
   fault: FaultName,
-  every: number,
+  interval: number,
   space: FaultSpace,
-  scene: RunDimensions,
+  dimensions: RunDimensions,
   random: Random,
 ): NemesisEntry {
   const before = pick(INTERRUPTED_OPERATIONS, random);
   const isFrequent = before === 'sync' || before === 'write';
   return nemesisEntry({
     fault,
-    ...drawTriggeredParameters(fault, space, scene, random),
+    ...drawTriggeredParameters(fault, space, dimensions, random),
     on: { before, nth: logUniformInteger(1, isFrequent ? 20 : 2, random) },
-    for: chance(30, random) ? '0s' : formatRoundedDuration(every * logUniform(0.1, 0.65, random)),
-    every: formatRoundedDuration(every),
+    for: chance(30, random) ? '0s' : formatRoundedDuration(interval * logUniform(0.1, 0.65, random)),
+    every: formatRoundedDuration(interval),
   });
 }
 
@@ -102,12 +102,12 @@ export function drawFileOperationFaults(
 function drawTriggeredParameters(
   fault: FaultName,
   space: FaultSpace,
-  scene: RunDimensions,
+  dimensions: RunDimensions,
   random: Random,
 ): DrawnFields {
   if (fault !== 'partition')
     return {
-      ...drawParameters(fault, { space, dimensions: scene, isTriggered: true, always: false, random }),
+      ...drawParameters(fault, { space, dimensions, isTriggered: true, isAlwaysActive: false, random }),
       target: 'trigger',
     };
   const direction = pick(['both', 'both', 'in', 'out'], random);

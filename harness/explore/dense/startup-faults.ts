@@ -16,31 +16,35 @@ const PHASE_END_MS = 5000;
 export function drawStartup(
   seed: number,
   space: FaultSpace,
-  scene: RunDimensions,
+  dimensions: RunDimensions,
 ): StartupFaults | undefined {
   const random = randomStream(seed, 'explore', 'startup');
-  if (space.program?.dense?.hasStartup !== true || scene.nodes === 1 || !chance(STARTUP_SEED_PERCENT, random))
+  if (
+    space.program?.dense?.hasStartup !== true ||
+    dimensions.nodes === 1 ||
+    !chance(STARTUP_SEED_PERCENT, random)
+  )
     return undefined;
   // No node leads yet.
   const leaderless = { ...space, program: { ...space.program, hasRoles: false } };
-  const forming = [...drawInterruption(leaderless, scene, random), ...drawReset(space, random)];
+  const forming = [...drawInterruption(leaderless, dimensions, random), ...drawReset(space, random)];
   // `prepare` rarely retries, so it gets no resets.
-  const preparing = drawInterruption({ ...space, modes: ['stall'] }, scene, random);
+  const preparing = drawInterruption({ ...space, modes: ['stall'] }, dimensions, random);
   if (forming.length === 0) return undefined;
   return { forming, ...(preparing.length > 0 && chance(60, random) && { preparing }) };
 }
 
-function drawInterruption(space: FaultSpace, scene: RunDimensions, random: Random): NemesisEntry[] {
-  const able = (['partition', 'partition', 'pause'] as const).filter((family) =>
+function drawInterruption(space: FaultSpace, dimensions: RunDimensions, random: Random): NemesisEntry[] {
+  const eligibleFamilies = (['partition', 'partition', 'pause'] as const).filter((family) =>
     space.families.includes(family),
   );
-  if (able.length === 0) return [];
-  const fault = pick(able, random);
+  if (eligibleFamilies.length === 0) return [];
+  const fault = pick(eligibleFamilies, random);
   const length = logUniform(200, 2500, random);
   return [
     nemesisEntry({
       fault,
-      ...drawParameters(fault, { space, dimensions: scene, isTriggered: false, always: false, random }),
+      ...drawParameters(fault, { space, dimensions, isTriggered: false, isAlwaysActive: false, random }),
       after: formatRoundedDuration(logUniform(fault === 'pause' ? 10 : 0, 500, random)),
       for: formatRoundedDuration(length),
       every: formatRoundedDuration(length * logUniform(1.1, 2, random)),

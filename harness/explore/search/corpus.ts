@@ -53,7 +53,7 @@ export class Corpus {
   }
 
   /** Keeps a counted seed for the rarest of its features. */
-  keep(seed: Omit<ParentSeed, 'feature'>, features: readonly Feature[]): void {
+  keepSeed(seed: Omit<ParentSeed, 'feature'>, features: readonly Feature[]): void {
     const rare = features
       .filter((feature) => this.#isRare(keyOf(feature)) && (feature.time ?? Infinity) >= seed.start)
       .sort((a, b) => this.#seedsOf(keyOf(a)) - this.#seedsOf(keyOf(b)));
@@ -76,10 +76,10 @@ export class Corpus {
 
   /** Picks a rare feature, and then one of the parents that reached it. */
   pick(random: Random, suits: (parent: ParentSeed) => boolean = () => true): ParentSeed | undefined {
-    const able = [...this.#parents.values()]
+    const eligibleParents = [...this.#parents.values()]
       .map((all) => all.filter(suits))
       .filter(({ length }) => length > 0);
-    return able.length === 0 ? undefined : pick(pick(able, random), random);
+    return eligibleParents.length === 0 ? undefined : pick(pick(eligibleParents, random), random);
   }
 
   #seedsOf(key: string): number {

@@ -19,7 +19,7 @@ import type { Mutator, Request } from './mutators/mutator.ts';
 import { Search } from './search.ts';
 
 const catalogue = { ...loaded, hosts: { ...loaded.hosts, lockstep: loaded.hosts['netns']! } };
-const DEEP = { tags: ['deep'] };
+const DEEP_TEST_OPTIONS = { tags: ['deep'] };
 const SERVER = `
 system:
   nodes: 3
@@ -45,7 +45,7 @@ function spaceWith(text = '', host: Plan['host'] = 'lockstep'): Space {
 
 type Answer = Omit<Partial<JudgedSeed>, 'observed'> & { readonly observed?: Partial<RunObservations> };
 
-function outcomeWith({ observed, ...more }: Answer): JudgedSeed {
+function outcomeWith({ observed, ...overrides }: Answer): JudgedSeed {
   return {
     ...{
       kind: 'judged',
@@ -66,7 +66,7 @@ function outcomeWith({ observed, ...more }: Answer): JudgedSeed {
       steps: 1,
       ...observed,
     },
-    ...more,
+    ...overrides,
   };
 }
 
@@ -79,7 +79,7 @@ function plansOf(search: Search, count: number, answer: (plan: Plan) => Answer):
   });
 }
 
-const searched = (text: string, count: number, answer: (plan: Plan) => Answer): Plan[] =>
+const searchedPlans = (text: string, count: number, answer: (plan: Plan) => Answer): Plan[] =>
   plansOf(new Search(spaceWith(text), new Set()), count, answer);
 const isRepetition = ({ seeds }: Plan): boolean => seeds.network !== undefined;
 const momentsOf = ({ nemesis }: Plan): Moment[] =>
@@ -98,7 +98,7 @@ describe('at-file-operation', () => {
   });
 
   test('explore adds a power loss at each observed sequence of file operations, and tries each reached sequence once', () => {
-    const plans = searched('', 30, isHit);
+    const plans = searchedPlans('', 30, isHit);
     const children = plans.filter(isRepetition);
     expect(children).toHaveLength(3);
     for (const { nemesis, workload, seeds, require } of children) {
@@ -120,11 +120,11 @@ describe('at-file-operation', () => {
   });
 
   test('explore does not retry a fault at a sequence of file operations that a deterministic run failed to reach', () => {
-    expect(searched('', 30, () => SNAPSHOT).filter(isRepetition)).toHaveLength(3);
+    expect(searchedPlans('', 30, () => SNAPSHOT).filter(isRepetition)).toHaveLength(3);
   });
 
   test('explore allows a power loss in the final fault-free period at a rare sequence of file operations, not at a common one', () => {
-    const added = searched('', 30, isHit)
+    const added = searchedPlans('', 30, isHit)
       .filter(isRepetition)
       .map(({ nemesis }) => nemesis.at(-1)!);
     expect(added.map(({ timing }) => timing.until)).toEqual([7500, undefined, undefined]);
@@ -150,24 +150,24 @@ describe('at-file-operation', () => {
   });
 
   test("explore generates no power loss if the plan's list of faults omits it", () => {
-    expect(searched('explore: { faults: [crash] }', 20, isHit).filter(isRepetition)).toEqual([]);
+    expect(searchedPlans('explore: { faults: [crash] }', 20, isHit).filter(isRepetition)).toEqual([]);
   });
 
   test('explore does not mutate the plan of a seed that fell back to real time, unless all seeds fell back', () => {
     const fallback = { host: 'netns', why: 'unsupported' } as const;
-    const parents = searched('', 20, (plan) => ({ ...isHit(plan), ...(plan.seed > 0 && { fallback }) }));
+    const parents = searchedPlans('', 20, (plan) => ({ ...isHit(plan), ...(plan.seed > 0 && { fallback }) }));
     expect(new Set(parents.flatMap(({ seeds }) => seeds.network ?? []))).toEqual(new Set([0]));
-    expect(searched('', 20, (plan) => ({ ...isHit(plan), fallback })).some(isRepetition)).toBe(true);
+    expect(searchedPlans('', 20, (plan) => ({ ...isHit(plan), fallback })).some(isRepetition)).toBe(true);
   });
 
   test('explore runs each configuration variant once before it aims faults at file operations', () => {
     const variants = Object.fromEntries([1, 2, 3, 4, 5, 6].map((n) => [`v${n}`, { time: `${n}s` }]));
-    const plans = searched(`explore: { variants: { a: ${JSON.stringify(variants)} } }`, 6, isHit);
+    const plans = searchedPlans(`explore: { variants: { a: ${JSON.stringify(variants)} } }`, 6, isHit);
     expect(new Set(plans.map(({ time }) => time)).size).toBe(6);
   });
 });
 
-describe('with coverage', DEEP, () => {
+describe('with coverage', DEEP_TEST_OPTIONS, () => {
   /** Seed 3 alone reaches `loadSnapshot`, at 4 s, and a function of a library. */
   function covered({ seed }: Plan): Answer {
     const entered = (name: string, address: number, isOwn = true) => ({ name, address, time: 4000, isOwn });
@@ -193,7 +193,7 @@ describe('with coverage', DEEP, () => {
       ),
     );
   let plans: Plan[];
-  beforeAll(() => void (plans = searched('', 60, covered)));
+  beforeAll(() => void (plans = searchedPlans('', 60, covered)));
 
   test("with code coverage, explore aims thread delays and power losses at the program's rarely reached functions", () => {
     expect(aimsOf(plans)).toEqual(
@@ -202,7 +202,7 @@ describe('with coverage', DEEP, () => {
   });
 
   test('with thread delays turned off, explore aims only power losses at rarely reached functions', () => {
-    expect(aimsOf(searched('holds: false', 30, covered))).toEqual(
+    expect(aimsOf(searchedPlans('holds: false', 30, covered))).toEqual(
       new Set(['power-loss at loadSnapshot after seed 3']),
     );
   });
@@ -214,12 +214,12 @@ describe('with coverage', DEEP, () => {
   });
 
   test("explore's guided search generates the same plans when it is given the same outcomes", () => {
-    expect(searched('', 20, covered)).toEqual(plans.slice(0, 20));
+    expect(searchedPlans('', 20, covered)).toEqual(plans.slice(0, 20));
   });
 });
 
 test('explore triggers faults on coverage marks that a program prints, but not on those that come only from assertions', () => {
-  const plans = searched('', 20, () => ({ marks: { compacted: 1, asserted: 1 } }));
+  const plans = searchedPlans('', 20, () => ({ marks: { compacted: 1, asserted: 1 } }));
   const marks = plans.flatMap(({ nemesis }) =>
     nemesis.flatMap(({ timing }) => (timing.kind === 'mark' ? timing.mark : [])),
   );
@@ -256,26 +256,36 @@ test.each<[string, (isFirst: boolean, seed: number) => Answer]>([
 test.each([
   ['listed as known', ['set: lost']],
   ['seen again and again', []],
-])('explore rarely repeats the faults that cause a finding that is %s', DEEP, (_, known) => {
-  const restarts = ({ nemesis }: Plan): boolean => nemesis.some(({ fault }) => isRestart(fault));
-  const lost: Answer = { verdict: 'invalid', findings: [{ checker: 'set', kind: 'lost', summary: 'lost' }] };
-  const late = (answer: (plan: Plan) => Answer): number =>
-    plansOf(new Search(spaceWith(), new Set(known)), 60, answer)
-      .slice(20)
-      .filter(restarts).length;
-  const steered = late((plan) => (restarts(plan) ? lost : {}));
-  expect(steered).toBeLessThan(late(() => ({})) / 2);
-  expect(steered).toBeGreaterThan(0);
-});
+])(
+  'explore rarely repeats the faults that cause a finding that is %s',
+  DEEP_TEST_OPTIONS,
+  (_, knownSignatures) => {
+    const restarts = ({ nemesis }: Plan): boolean => nemesis.some(({ fault }) => isRestart(fault));
+    const lost: Answer = {
+      verdict: 'invalid',
+      findings: [{ checker: 'set', kind: 'lost', summary: 'lost' }],
+    };
+    const late = (answer: (plan: Plan) => Answer): number =>
+      plansOf(new Search(spaceWith(), new Set(knownSignatures)), 60, answer)
+        .slice(20)
+        .filter(restarts).length;
+    const steered = late((plan) => (restarts(plan) ? lost : {}));
+    expect(steered).toBeLessThan(late(() => ({})) / 2);
+    expect(steered).toBeGreaterThan(0);
+  },
+);
 
 test('in explore, a plan mutator whose plans all lead to a repeated finding still gets its share of the seeds', () => {
   const space = spaceWith();
-  const plain = freshCandidate(space, 1);
+  const baseCandidate = freshCandidate(space, 1);
   const mutatorWith = (name: string, nodes: number): Mutator => ({
     name,
     weight: 1,
     propose: () => ({
-      candidate: { ...plain, plan: { ...plain.plan, system: { ...plain.plan.system, nodes } } },
+      candidate: {
+        ...baseCandidate,
+        plan: { ...baseCandidate.plan, system: { ...baseCandidate.plan.system, nodes } },
+      },
     }),
   });
   const search = new Search(space, new Set(), [mutatorWith('safe', 3), mutatorWith('failing', 1)]);
@@ -288,13 +298,20 @@ test('in explore, a plan mutator whose plans all lead to a repeated finding stil
   expect(plans.filter(({ system }) => system.nodes === 1).length).toBeGreaterThan(70);
 });
 
-test('explore rarely repeats the value of an option that causes a repeated finding', DEEP, () => {
-  const space = { ...spaceWith(), options: { mode: ['safe', 'fast'] } };
-  const isFast = ({ system }: Plan): boolean => system.options['mode'] === 'fast';
-  const lost: Answer = { verdict: 'invalid', findings: [{ checker: 'set', kind: 'lost', summary: 'lost' }] };
-  const plans = plansOf(new Search(space, new Set()), 60, (plan) => (isFast(plan) ? lost : {}));
-  expect(plans.slice(20).filter(isFast).length).toBeLessThan(10);
-});
+test(
+  'explore rarely repeats the value of an option that causes a repeated finding',
+  DEEP_TEST_OPTIONS,
+  () => {
+    const space = { ...spaceWith(), options: { mode: ['safe', 'fast'] } };
+    const isFast = ({ system }: Plan): boolean => system.options['mode'] === 'fast';
+    const lost: Answer = {
+      verdict: 'invalid',
+      findings: [{ checker: 'set', kind: 'lost', summary: 'lost' }],
+    };
+    const plans = plansOf(new Search(space, new Set()), 60, (plan) => (isFast(plan) ? lost : {}));
+    expect(plans.slice(20).filter(isFast).length).toBeLessThan(10);
+  },
+);
 
 test('every plan that explore generates for a program has a write operation, whichever operations it omits', () => {
   const space = {
@@ -311,17 +328,17 @@ describe('step limits', () => {
 
   test('explore limits each later seed to four times the median number of scheduler steps, despite one extreme outlier', () => {
     const storm: Answer = { virtual: 12_000, observed: { steps: 9e6 } };
-    const plans = searched('', 6, ({ seed }) => (seed === 1 ? storm : usual));
+    const plans = searchedPlans('', 6, ({ seed }) => (seed === 1 ? storm : usual));
     expect(plans.map(({ maxSteps }) => maxSteps)).toEqual([500_000, ...Array<number>(5).fill(200_000)]);
   });
 
   test('if the step limit ends the first seed early, the next limit is four times its steps, not four times its rate', () => {
-    const plans = searched('', 2, () => ({ virtual: 1000, observed: { steps: 500_000 } }));
+    const plans = searchedPlans('', 2, () => ({ virtual: 1000, observed: { steps: 500_000 } }));
     expect(plans.map(({ maxSteps }) => maxSteps)).toEqual([500_000, 2_000_000]);
   });
 
   test("explore keeps the plan's own limit on scheduler steps", () => {
-    expect(searched('maxSteps: 7000', 3, () => usual).map(({ maxSteps }) => maxSteps)).toEqual([
+    expect(searchedPlans('maxSteps: 7000', 3, () => usual).map(({ maxSteps }) => maxSteps)).toEqual([
       7000, 7000, 7000,
     ]);
   });
@@ -342,7 +359,7 @@ test(
     // Seed 1 is the only fresh seed that can be a parent. It and its descendants each reach something new.
     for (let seed = 0; seed < 100; seed++) {
       const candidate = search.candidateFor(seed);
-      const isParent = seed === 1 || candidate.drawnFor === undefined;
+      const isParent = seed === 1 || candidate.originSeed === undefined;
       search.learn(
         candidate,
         outcomeWith({ verdict: isParent ? 'valid' : 'unknown', observed: { features: [`log ${seed}`] } }),

@@ -56,9 +56,9 @@ export class Search implements Strategy {
   readonly #results = new Map<string, MutatorResult>();
   #hasRunWithoutFallback = false;
 
-  constructor(space: Space, known: KnownSignatures, mutators = mutatorsFor(space)) {
+  constructor(space: Space, knownSignatures: KnownSignatures, mutators = mutatorsFor(space)) {
     this.#space = space;
-    this.#knownSignatures = known;
+    this.#knownSignatures = knownSignatures;
     this.#mutators = mutators;
     this.#mutatorWeights = new MutatorWeights(mutators);
   }
@@ -83,7 +83,7 @@ export class Search implements Strategy {
 
   learn(candidate: Candidate, outcome: JudgedSeed): void {
     const { mutator, onOutcome } = this.#proposals.get(candidate)!;
-    const { status, failures } = triage(outcome, this.#knownSignatures, candidate.space.documented);
+    const { status, failures } = triage(outcome, this.#knownSignatures, candidate.space.documentedFindings);
     const unseen = failures.map(signatureOf).filter((signature) => !this.#signatures.has(signature));
     for (const signature of unseen) this.#signatures.add(signature);
     this.#wasteTracker.add(
@@ -109,7 +109,7 @@ export class Search implements Strategy {
       status === 'valid' && omitted === undefined && !(fallback && this.#hasRunWithoutFallback);
     const isRepeatable = fallback === undefined && executionOf(candidate.plan).isDeterministic;
     const parent = isParent ? { candidate, isRepeatable, start: observed?.start ?? 0 } : undefined;
-    if (parent !== undefined && !isFirst) this.#corpus.keep(parent, features);
+    if (parent !== undefined && !isFirst) this.#corpus.keepSeed(parent, features);
     for (const one of this.#mutators) one.learn?.(outcome, parent);
   }
 

@@ -47,9 +47,9 @@ export class MutatorWeights {
       [...this.#recentYields.values()].reduce((sum, recent) => sum + recent[field], 0);
     const [seeds, gain, cost] = [total('seeds'), total('gain'), total('cost')];
     if (!(gain > 0 && cost > 0)) return mutator.weight;
-    const own = this.#recentYields.get(mutator)!;
+    const mutatorYield = this.#recentYields.get(mutator)!;
     const prior = PRIOR_SEEDS / seeds;
-    const factor = (own.gain / gain + prior) / (own.cost / cost + prior);
+    const factor = (mutatorYield.gain / gain + prior) / (mutatorYield.cost / cost + prior);
     return mutator.weight * Math.min(MAX_WEIGHT_FACTOR, Math.max(1 / MAX_WEIGHT_FACTOR, factor));
   }
 }

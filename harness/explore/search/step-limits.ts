@@ -7,9 +7,9 @@ import type { Candidate } from '../strategy.ts';
 /** A seed may take this many times the usual number of steps. Bursts and frequent restarts need up to three times. */
 const STEP_LIMIT_MULTIPLIER = 4;
 /** A run below this many steps costs a few seconds, so ending it early would save little. */
-const MIN_LIMIT = 100_000;
+const MIN_STEP_LIMIT = 100_000;
 /** The limit of a seed without similar earlier ones. If it is too low for the program, the next limit is higher. */
-const FIRST_LIMIT = 500_000;
+const INITIAL_STEP_LIMIT = 500_000;
 const MAX_SAMPLES = 25;
 
 export class StepLimits {
@@ -29,9 +29,9 @@ export class StepLimits {
     const { space, plan } = candidate;
     if (space.base.maxSteps !== undefined || !canHoldThreads(plan.host)) return candidate;
     const rates = this.#rates.get(keyOf(candidate));
-    if (rates === undefined) return { ...candidate, plan: { ...plan, maxSteps: FIRST_LIMIT } };
+    if (rates === undefined) return { ...candidate, plan: { ...plan, maxSteps: INITIAL_STEP_LIMIT } };
     const median = rates.toSorted((a, b) => a - b)[(rates.length - 1) >> 1]!;
-    const maxSteps = Math.max(MIN_LIMIT, roundToThreeDigits(STEP_LIMIT_MULTIPLIER * median * plan.time));
+    const maxSteps = Math.max(MIN_STEP_LIMIT, roundToThreeDigits(STEP_LIMIT_MULTIPLIER * median * plan.time));
     return { ...candidate, plan: { ...plan, maxSteps } };
   }
 }

@@ -15,24 +15,24 @@ const PRIOR_SEEDS = 2;
 
 interface Counts {
   seeds: number;
-  wasted: number;
+  wastedSeeds: number;
 }
 
 export class WasteTracker {
-  readonly #totalCounts: Counts = { seeds: 0, wasted: 0 };
+  readonly #totalCounts: Counts = { seeds: 0, wastedSeeds: 0 };
   readonly #countsByTrait = new Map<string, Counts>();
 
   get isWasteCommon(): boolean {
-    return this.#totalCounts.wasted > MAX_WASTED_SEED_FRACTION * this.#totalCounts.seeds;
+    return this.#totalCounts.wastedSeeds > MAX_WASTED_SEED_FRACTION * this.#totalCounts.seeds;
   }
 
   add(candidate: Candidate, isWasted: boolean): void {
     const properties = candidateTraits(candidate);
     for (const name of properties)
-      if (!this.#countsByTrait.has(name)) this.#countsByTrait.set(name, { seeds: 0, wasted: 0 });
+      if (!this.#countsByTrait.has(name)) this.#countsByTrait.set(name, { seeds: 0, wastedSeeds: 0 });
     const update = (counts: Counts, has: boolean): void => {
       counts.seeds = counts.seeds * DECAY_PER_SEED + Number(has);
-      counts.wasted = counts.wasted * DECAY_PER_SEED + Number(has && isWasted);
+      counts.wastedSeeds = counts.wastedSeeds * DECAY_PER_SEED + Number(has && isWasted);
     };
     update(this.#totalCounts, true);
     for (const [name, counts] of this.#countsByTrait) update(counts, properties.has(name));
@@ -42,12 +42,12 @@ export class WasteTracker {
   wasteOddsOf(candidate: Candidate): number {
     const properties = candidateTraits(candidate);
     const all = this.#totalCounts;
-    const share = (all.wasted + 0.5) / (all.seeds + 1);
-    const odds = ({ seeds, wasted }: Counts): number =>
-      (wasted + PRIOR_SEEDS * share) / (seeds - wasted + PRIOR_SEEDS * (1 - share));
+    const share = (all.wastedSeeds + 0.5) / (all.seeds + 1);
+    const odds = ({ seeds, wastedSeeds }: Counts): number =>
+      (wastedSeeds + PRIOR_SEEDS * share) / (seeds - wastedSeeds + PRIOR_SEEDS * (1 - share));
     let result = share / (1 - share);
     for (const [name, counts] of this.#countsByTrait) {
-      const lacking = { seeds: all.seeds - counts.seeds, wasted: all.wasted - counts.wasted };
+      const lacking = { seeds: all.seeds - counts.seeds, wastedSeeds: all.wastedSeeds - counts.wastedSeeds };
       result *= odds(properties.has(name) ? counts : lacking) / odds(all);
     }
     return result;

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { explore, type ExploreOptions } from '../explore.ts';
-import { catalogue, planFrom, SMALL } from '../fixtures/plans.ts';
+import { catalogue, planFrom, SMALL_PLAN } from '../fixtures/plans.ts';
 import { buildSpace } from '../space.ts';
 import { mergedTraits, type TraitReport } from './trait-report.ts';
 
@@ -9,7 +9,7 @@ const FINDING = { checker: 'set', kind: 'lost element', summary: '' };
 /** Explores a system that fails exactly if it has four nodes, and reaches a rare mark in every tenth seed. */
 async function traitsOf(options: Partial<ExploreOptions>): Promise<TraitReport> {
   const { traits } = await explore(
-    buildSpace(planFrom(`${SMALL}\nexplore: { nodes: [3, 4, 5] }`), catalogue),
+    buildSpace(planFrom(`${SMALL_PLAN}\nexplore: { nodes: [3, 4, 5] }`), catalogue),
     {
       runner: {
         run: async ({ system: { nodes }, seed }) => ({
@@ -23,11 +23,11 @@ async function traitsOf(options: Partial<ExploreOptions>): Promise<TraitReport> 
         }),
       },
       ...{
-        first: 1,
+        firstSeed: 1,
         seeds: 60,
         duration: Infinity,
         jobs: 1,
-        lag: 1,
+        steeringLag: 1,
         steer: false,
         keepGoing: true,
         marks: {},

@@ -35,20 +35,20 @@ export class TraitCounts {
   readonly #coverageGrowth: [seeds: number, blocks: number][] = [];
   #seeds = 0;
 
-  /** `first` is the campaign's first seed, and `shards` its number of shards. */
-  constructor(traitsOf: TraitExtractor, first: number, shards: number) {
+  /** `firstSeed` is the campaign's first seed, and `shards` its number of shards. */
+  constructor(traitsOf: TraitExtractor, firstSeed: number, shards: number) {
     this.#traitsOf = traitsOf;
-    this.#firstSeed = first;
+    this.#firstSeed = firstSeed;
     this.#shardCount = shards;
   }
 
-  add(candidate: Candidate, outcome: JudgedSeed, { status, failures, known }: Triage): void {
+  add(candidate: Candidate, outcome: JudgedSeed, { status, failures, knownFindings }: Triage): void {
     const { seed } = candidate.plan;
     const position = Math.floor(((seed - this.#firstSeed) >>> 0) / this.#shardCount) + 1;
-    const signatures = [...new Set([...failures, ...known].map(signatureOf))];
+    const signatures = [...new Set([...failures, ...knownFindings].map(signatureOf))];
     for (const signature of signatures) this.#registerTrait(`finding: ${signature}`, position);
     const traits = this.#traitsOf(candidate, outcome).filter((trait) => this.#registerTrait(trait, position));
-    if (candidate.drawnFor !== seed) return;
+    if (candidate.originSeed !== seed) return;
     if (status === 'valid') this.#passingSample.add(traits);
     if (status === 'invalid') this.#failingSample.add(traits);
     for (const signature of signatures) {

@@ -32,7 +32,7 @@ export function impliedTraits(trait: string): readonly string[] {
 
 export async function createTraitExtractor(
   space: Space,
-  meetings: VariationCoverage,
+  variationCoverage: VariationCoverage,
 ): Promise<TraitExtractor> {
   const formsOf = await statementForms(space.base);
   return ({ plan, space: { variants } }, { faults = [], marks }) => [
@@ -44,7 +44,7 @@ export async function createTraitExtractor(
         'action',
         plan.nemesis.flatMap((entry) => (entry.fault === 'do' ? String(entry.run) : [])),
       ),
-      ...traitNames('setting', [...meetings.valuesOf(plan, variants), ...listedItems(plan, space)]),
+      ...traitNames('setting', [...variationCoverage.valuesOf(plan, variants), ...listedItems(plan, space)]),
       ...traitNames('operation', Object.keys(plan.workload.ops ?? {})),
       ...traitNames('statement', formsOf(plan)),
       ...traitNames(

@@ -85,12 +85,12 @@ export async function execEngine(goPackage: GoPackage, options: EngineOptions): 
     ...(holdsThreads(settings) && {
       holds: {
         notes: runs.notes,
-        explain: (testCase, how) =>
+        explain: (testCase, explainOptions) =>
           explainHolds(
             runs,
             [...command, ...testArguments(testCase.test, options)],
             tracerSeed(testCase),
-            how,
+            explainOptions,
           ),
       },
     }),

@@ -57,8 +57,8 @@ export async function wasmEngine(goPackage: GoPackage, options: EngineOptions): 
     const watchdog = watch(steps);
     running++;
     try {
-      const either = AbortSignal.any(signal ? [signal, watchdog.signal] : [watchdog.signal]);
-      const result = (await pool.run(task, { signal: either })) as InstanceResult;
+      const combinedSignal = AbortSignal.any(signal ? [signal, watchdog.signal] : [watchdog.signal]);
+      const result = (await pool.run(task, { signal: combinedSignal })) as InstanceResult;
       return { ...result, steps: steps[0]!, isHung: steps[0] === invocation.stopAt };
     } catch (error) {
       if (signal?.aborted || !watchdog.signal.aborted) throw error;

@@ -12,7 +12,7 @@ export type SourcePatch = readonly [file: string, pattern: RegExp, replacement: 
 export interface PatchSet {
   readonly patches: readonly SourcePatch[];
   /** Maps new files below `GOROOT/src` to their names in `templates/go-test`. */
-  readonly added: { readonly [file: string]: string };
+  readonly addedFiles: { readonly [file: string]: string };
 }
 
 /** Inserts code at the start of a function, on the same line so that stack traces keep their line numbers. */
@@ -40,7 +40,7 @@ export function writeOverlay(
     }
     texts.set(path, text.replace(pattern, replacement));
   }
-  for (const [file, name] of sets.flatMap(({ added }) => Object.entries(added)))
+  for (const [file, name] of sets.flatMap(({ addedFiles }) => Object.entries(addedFiles)))
     texts.set(join(root, 'src', file), readFileSync(join(templateFolder('go-test'), name), 'utf8'));
   const replaced = [...texts].map(([path, text], index) => {
     const copy = join(scratch, `overlay-${index}${extname(path)}`);

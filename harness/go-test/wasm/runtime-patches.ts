@@ -47,5 +47,5 @@ const SCHEDULER_PATCHES: readonly SourcePatch[] = [
 
 export const RUNTIME_PATCHES: PatchSet = {
   patches: SCHEDULER_PATCHES,
-  added: { 'runtime/faultline.go': 'scheduler.go' },
+  addedFiles: { 'runtime/faultline.go': 'scheduler.go' },
 };

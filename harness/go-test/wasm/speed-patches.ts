@@ -2,7 +2,7 @@
 import type { PatchSet } from './overlay.ts';
 
 export const SPEED_PATCHES: PatchSet = {
-  added: {
+  addedFiles: {
     'encoding/gob/faultline_encode.go': 'gob-encode.go',
     'encoding/gob/faultline_decode.go': 'gob-decode.go',
   },

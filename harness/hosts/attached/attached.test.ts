@@ -54,10 +54,10 @@ test(
     const { site, system } = await startStore();
     const first = await site.run(system);
     expect(first.exitCode, first.all).toBe(0);
-    const [, prefix = ''] = /"prefix":"(\w+)"/.exec(site.recorded()) ?? [];
+    const [, prefix = ''] = /"prefix":"(\w+)"/.exec(site.readRunFiles()) ?? [];
     expect(site.read('data')).toContain(`/${prefix}k1`);
-    expect(site.recorded()).toContain('exits of nodes are not visible');
-    expect(site.recorded()).not.toContain(TEST_SECRET);
+    expect(site.readRunFiles()).toContain('exits of nodes are not visible');
+    expect(site.readRunFiles()).not.toContain(TEST_SECRET);
 
     const stored = site.read('data');
     const refused = await site.faultline(['replay', 'out/latest', '--out', 'out']);
@@ -78,16 +78,16 @@ test(
   { tags: ['deep'] },
   async () => {
     const { site, system } = await startStore();
-    const wrong = await site.run(system, {}, { SECRET: 'wrong-secret' });
-    expect(wrong.all).toMatch(/cannot use db at .*401: unknown: Bearer \*\*\*/);
+    const wrongSecretRun = await site.run(system, {}, { SECRET: 'wrong-secret' });
+    expect(wrongSecretRun.all).toMatch(/cannot use db at .*401: unknown: Bearer \*\*\*/);
     const unchecked = await site.run(
       { ...system, ready: undefined },
       { settle: '1s' },
       { SECRET: 'wrong-secret' },
     );
     expect(unchecked.exitCode, unchecked.all).toBe(2);
-    expect(site.recorded()).toContain('Bearer ***');
-    expect(wrong.all + unchecked.all + site.recorded()).not.toContain('wrong-secret');
+    expect(site.readRunFiles()).toContain('Bearer ***');
+    expect(wrongSecretRun.all + unchecked.all + site.readRunFiles()).not.toContain('wrong-secret');
     expect((await site.run(system, {}, { SECRET: undefined })).all).toContain('environment variable SECRET');
     expect((await site.run({ ...system, tls: true })).all).toMatch(/self.signed certificate/);
     expect((await site.run({ ...system, tls: { ca: 'cert.pem', name: 'other.test' } })).all).toContain(
@@ -123,7 +123,7 @@ test('a fault on running servers counts only if its effect is observed', { tags:
     { nemesis: [singleFault('crash')] },
   );
   expect(idle.exitCode, idle.all).toBe(2);
-  expect(site.recorded()).toContain('the effect of the crash of db did not appear');
+  expect(site.readRunFiles()).toContain('the effect of the crash of db did not appear');
   expect(existsSync(join(site.folder, 'undone'))).toBe(true);
 });
 
@@ -177,13 +177,13 @@ function stuckClient(site: Site) {
 test.for(['ends', 'is killed'])(
   'no process of a client program remains when Faultline %s',
   { tags: ['deep'] },
-  async (how) => {
+  async (endKind) => {
     const site = new Site();
     const { mark, system } = stuckClient(site);
     const workload = { name: 'unique-ids', clients: 1, opTimeout: '1s' };
-    const run = site.run(system, { workload, time: how === 'ends' ? '1s' : '10m', settle: '1s' });
+    const run = site.run(system, { workload, time: endKind === 'ends' ? '1s' : '10m', settle: '1s' });
     await expect.poll(() => pidsWithArgument(`sleep 600; :\0${mark}`)).not.toEqual([]);
-    if (how !== 'ends') run.kill('SIGKILL');
+    if (endKind !== 'ends') run.kill('SIGKILL');
     await run;
     await expect.poll(() => pidsWithArgument(mark)).toEqual([]);
   },

@@ -35,7 +35,7 @@ async function checkClient(
       { workload: { name: workload, clients: 2, rate: '50/s', opTimeout: '5s' }, time: '2s', ...level },
     );
     expect(exitCode, all).toBe(0);
-    expect(site.recorded()).not.toContain(TEST_SECRET);
+    expect(site.readRunFiles()).not.toContain(TEST_SECRET);
   }
   const quick = { ...system, ready: { port, within: '100ms' } };
   expect((await site.run(quick, {}, { SECRET: 'wrong' })).all).toMatch(refusal);

@@ -49,7 +49,7 @@ export class CommandFaults {
     const checks = names.flatMap((name) => this.#activeFaults.get(name)?.firstDetection ?? []);
     const [last] = checks.sort((a, b) => b.at - a.at);
     if (last === undefined || checks.length < names.length) return undefined;
-    return { position: last.position, age: performance.now() - last.at };
+    return { position: last.position, ageMs: performance.now() - last.at };
   }
 
   isActive(name: string): boolean {
@@ -71,15 +71,15 @@ export class CommandFaults {
       return active.firstDetection !== undefined;
     };
     try {
-      await withCommandTimeout(start, guard.started);
+      await withCommandTimeout(start, guard.whenStarted);
       if (!(await waitUntilObserved(true, check, BEGIN_TIMEOUT_MS)))
         throw new Error(
           `\`${start.join(' ')}\` succeeded, but the effect of ${name} did not appear: ${symptom}`,
         );
     } catch (error) {
       this.#activeFaults.delete(name);
-      await withCommandTimeout(injection.stop, guard.stop()).catch((another: unknown) => {
-        throw new Error(`${errorText(error)}; ${errorText(another)}`);
+      await withCommandTimeout(injection.stop, guard.stop()).catch((secondError: unknown) => {
+        throw new Error(`${errorText(error)}; ${errorText(secondError)}`);
       });
       throw error;
     }
@@ -119,12 +119,12 @@ async function withCommandTimeout(command: readonly string[], work: Promise<void
 }
 
 async function waitUntilObserved(
-  wanted: boolean,
+  expected: boolean,
   isSeen: () => Promise<boolean>,
   timeout: number,
 ): Promise<boolean> {
   const deadline = performance.now() + timeout;
-  while ((await isSeen()) !== wanted) {
+  while ((await isSeen()) !== expected) {
     if (performance.now() > deadline) return false;
     await sleep(POLL_INTERVAL_MS);
   }

@@ -19,9 +19,9 @@ export interface GuardedFaultOptions {
 
 export class GuardedFault {
   /** Rejects if `start` fails. `stop` must still be called, because `start` may have done a part of its work. */
-  readonly started: Promise<void>;
+  readonly whenStarted: Promise<void>;
   readonly #shell: ChildProcess;
-  readonly #stopped: Promise<void>;
+  readonly #whenStopped: Promise<void>;
 
   constructor({ start, stop, cwd }: GuardedFaultOptions) {
     const run = (words: readonly string[]): string =>
@@ -36,26 +36,26 @@ export class GuardedFault {
     });
     const failure = (words: readonly string[], code: unknown): Error =>
       new Error(`\`${words.join(' ')}\` exited with ${String(code)}${lastLineOf(output)}`);
-    this.started = new Promise((resolve, reject) => {
+    this.whenStarted = new Promise((resolve, reject) => {
       this.#shell.once('error', reject);
       this.#shell.stdio[3]?.once('data', (text: Buffer) =>
         Number(text) === 0 ? resolve() : reject(failure(start, Number(text))),
       );
     });
-    this.#stopped = new Promise<void>((resolve, reject) => {
+    this.#whenStopped = new Promise<void>((resolve, reject) => {
       this.#shell.once('error', reject);
       this.#shell.once('close', (code, signal) =>
         code === 0 ? resolve() : reject(failure(stop, signal ?? code)),
       );
     }).finally(() => closeSync(output));
-    this.#stopped.catch(() => undefined); // `stop` reports the error
+    this.#whenStopped.catch(() => undefined); // `stop` reports the error
     this.#shell.stdin?.on('error', () => undefined);
   }
 
   /** Rejects if the `stop` command fails. */
   stop(): Promise<void> {
     this.#shell.stdin?.end();
-    return this.#stopped;
+    return this.#whenStopped;
   }
 }
 

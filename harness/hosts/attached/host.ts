@@ -23,9 +23,9 @@ import type { AttachOptions } from '../definition.ts';
 import type { COMMAND_FAULTS } from '../settings/attach.ts';
 
 /** Timeouts in ms. A node that does not answer within `SILENCE_TIMEOUT_MS` counts as silent. */
-const READY_TIMEOUT = 5000;
+const READY_TIMEOUT_MS = 5000;
 const SILENCE_TIMEOUT_MS = 1500;
-const COMMAND_TIMEOUT = 5000;
+const COMMAND_TIMEOUT_MS = 5000;
 const POLL_INTERVAL_MS = 250;
 
 /** Resolves when every node answers and the plan's preparation is done. */
@@ -136,12 +136,16 @@ class AttachedHost implements Host {
   async status(node: NodeId, timeout = 500): Promise<HostStatus | undefined> {
     const incarnation = this.#incarnations.get(node) ?? 0;
     const { roles } = this.#options.system;
-    const asked = this.#options.system.program.status?.(this.#programEnv(0), node, this.#runNodeCommand);
+    const statusPromise = this.#options.system.program.status?.(
+      this.#programEnv(0),
+      node,
+      this.#runNodeCommand,
+    );
     const status =
-      asked &&
+      statusPromise &&
       (await withTimeout(
         timeout,
-        asked.catch(() => undefined),
+        statusPromise.catch(() => undefined),
       ));
     if (status === undefined) return void this.#mayRestart(node);
     const isSameStart = incarnation === (this.#incarnations.get(node) ?? 0) && this.state(node) === 'up';
@@ -180,7 +184,7 @@ class AttachedHost implements Host {
   }
 
   reached(mark: string, signal: AbortSignal): Promise<NodeId | undefined> {
-    return this.#marks.next(mark, signal);
+    return this.#marks.waitForMark(mark, signal);
   }
 
   async stop(): Promise<void> {
@@ -213,9 +217,9 @@ class AttachedHost implements Host {
 
   async #waitUntilAnswering(node: NodeId): Promise<void> {
     const { system, settings, signal } = this.#options;
-    const deadline = performance.now() + (system.program.within ?? READY_TIMEOUT);
+    const deadline = performance.now() + (system.program.within ?? READY_TIMEOUT_MS);
     for (;;) {
-      const problem = await this.#whyNotAnswering(node, READY_TIMEOUT);
+      const problem = await this.#whyNotAnswering(node, READY_TIMEOUT_MS);
       if (problem === undefined) return;
       if (performance.now() > deadline)
         throw new Error(`cannot use ${node} at ${settings.at?.[node]}: ${problem}`);
@@ -268,7 +272,12 @@ class AttachedHost implements Host {
 
   /** Commands run on this machine, in the plan's folder. */
   readonly #runNodeCommand: RunOn = (_node, { argv, env = {} }) =>
-    runCommand(argv, { cwd: this.#options.settings.folder, env, timeout: COMMAND_TIMEOUT, isTethered: true });
+    runCommand(argv, {
+      cwd: this.#options.settings.folder,
+      env,
+      timeout: COMMAND_TIMEOUT_MS,
+      isTethered: true,
+    });
 
   #programEnv(seed: number): ProgramEnv {
     const draw = uniformRandom(seed);

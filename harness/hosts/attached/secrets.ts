@@ -31,11 +31,11 @@ export function createRedactor(settings: Login): (text: string) => string {
 /** Like `createRedactor`, for the chunks of one stream. Holds back the end of a chunk if a secret may begin there. */
 export function createStreamRedactor(settings: Login): (chunk: string) => string {
   const [forms, redact] = [secretEncodings(settings), createRedactor(settings)];
-  let held = '';
+  let pendingText = '';
   return (chunk) => {
-    const text = redact(held + chunk);
+    const text = redact(pendingText + chunk);
     const end = text.length - longestMatchLength(forms, (form) => overlapLength(text, form));
-    held = text.slice(end);
+    pendingText = text.slice(end);
     return text.slice(0, end);
   };
 }

@@ -12,17 +12,17 @@ export interface Account {
 export const NOBODY: Account = { uid: 65_534, gid: 65_534, groups: [], home: '/' };
 
 /** Follows Docker's rules for `USER[:GROUP]`. Throws if a name is unknown. */
-export function accountOf(root: string, given: string, moreGroups: readonly string[]): Account {
-  const [name = '', group = ''] = given.split(':');
+export function accountOf(root: string, userSpec: string, moreGroups: readonly string[]): Account {
+  const [name = '', group = ''] = userSpec.split(':');
   const user = name === '' ? '0' : name;
   const groups = readAccountTable(root, '/etc/group');
   const entry = readAccountTable(root, '/etc/passwd').find(
     (fields) => fields[isNumber(user) ? 2 : 0] === user,
   );
   if (entry === undefined && !isNumber(user)) throw new Error(`the image has no user ${user}`);
-  const idOf = (wanted: string): number => {
-    const id = isNumber(wanted) ? wanted : groups.find(([known]) => known === wanted)?.[2];
-    if (id === undefined) throw new Error(`the image has no group ${wanted}`);
+  const idOf = (groupName: string): number => {
+    const id = isNumber(groupName) ? groupName : groups.find(([knownName]) => knownName === groupName)?.[2];
+    if (id === undefined) throw new Error(`the image has no group ${groupName}`);
     return Number(id);
   };
   const memberships = groups.filter(

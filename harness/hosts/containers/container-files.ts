@@ -20,13 +20,13 @@ export interface ContainerFilesOptions {
   /** The folder of `createSystemMounts`. */
   readonly system: string;
   /** Arguments to put before a command to run it in the container's network. */
-  readonly within: readonly string[];
+  readonly commandPrefix: readonly string[];
   /** The contents of files in `/etc`, by name. */
   readonly etc: { readonly [name: string]: string };
   /** Returns the file or folder behind a volume or bind mount of the container. */
   readonly sourceOf: (mount: Mount) => string;
   /** Folders of the sandbox that the container sees too. */
-  readonly exposed: readonly BindSpec[];
+  readonly exposedFolders: readonly BindSpec[];
   /** The folder for the output of an Antithesis SDK. */
   readonly sdkOutput: string | undefined;
   /** Called with every mounted folder, in the order of mounting, before each start. */
@@ -62,7 +62,7 @@ export class ContainerFiles {
   }
 
   async create(): Promise<void> {
-    const { container, folder, system, within, etc } = this.#options;
+    const { container, folder, system, commandPrefix, etc } = this.#options;
     const base = this.#baseMounts;
     for (const path of [this.root, base, this.#layer, join(folder, 'work'), join(folder, 'image')])
       mkdirSync(path, { recursive: true });
@@ -79,12 +79,12 @@ export class ContainerFiles {
     for (const name of ['dev', 'proc']) await mount('--rbind', join(system, name), folderBelow(base, name));
     // A rootless engine may refuse a new sysfs, and few programs need one.
     const sysfs = ['mount', '--no-mtab', '-t', 'sysfs', '-o', 'ro', 'sysfs', folderBelow(base, '/sys')];
-    await runCommand([...within, ...sysfs]).catch(() => undefined);
+    await runCommand([...commandPrefix, ...sysfs]).catch(() => undefined);
   }
 
   /** Call before each start. */
   async mount(): Promise<void> {
-    const { container, exposed, sdkOutput, onMounted } = this.#options;
+    const { container, exposedFolders, sdkOutput, onMounted } = this.#options;
     const { root } = this;
     if (this.#isMounted) await runCommand(['umount', '--no-mtab', '--lazy', root]);
     await mount('--rbind', this.#baseMounts, root);
@@ -93,7 +93,7 @@ export class ContainerFiles {
     const mounts: readonly (Mount | BindSpec)[] = [
       { type: 'tmpfs', target: '/dev/shm', options: [] },
       ...container.mounts,
-      ...exposed,
+      ...exposedFolders,
       ...sdk,
     ];
     const points: MountPoint[] = [];

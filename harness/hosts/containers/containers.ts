@@ -21,7 +21,7 @@ import { createStorage, type StorageUser } from './storage.ts';
 import { createSystemMounts } from './system-mounts.ts';
 
 /** In ms. */
-const JOB_TIMEOUT = 300_000;
+const JOB_TIMEOUT_MS = 300_000;
 const JOB_OUTPUT_FILE = 'output.log';
 
 /** What a backend provides for containers. */
@@ -29,11 +29,11 @@ export interface ContainerSupport extends Pick<ContainerFilesOptions, 'onMounted
   /** A private folder in memory. */
   readonly folder: string;
   /** Folders that every process must see at the same path. */
-  readonly needed: readonly string[];
+  readonly requiredFolders: readonly string[];
 }
 
 export type ContainerNode = StorageUser &
-  Pick<NodeContainerOptions, 'within' | 'address' | 'user' | 'sdkOutput' | 'outputs'>;
+  Pick<NodeContainerOptions, 'commandPrefix' | 'address' | 'user' | 'sdkOutput' | 'outputs'>;
 
 export interface ContainersOptions {
   readonly support: ContainerSupport;
@@ -69,7 +69,7 @@ export class Containers {
       name,
       container,
       data: undefined,
-      within: [],
+      commandPrefix: [],
       address: CLIENTS_ADDRESS,
       user: undefined,
       sdkOutput: undefined,
@@ -77,8 +77,8 @@ export class Containers {
     }));
     const users = [...nodes, ...jobUsers];
     const results = [dirname(runFolder), dirname(dirname(runFolder))];
-    const storage = await createStorage(users, { shared: support.folder, results, onCopy });
-    this.sharedFolders = storage.shared;
+    const storage = await createStorage(users, { sharedFolder: support.folder, results, onCopy });
+    this.sharedFolders = storage.sharedFolders;
     for (const user of users) {
       const container = new NodeContainer({
         ...user,
@@ -86,7 +86,7 @@ export class Containers {
         system,
         addressOf,
         sourceOf: (mount) => storage.sourceOf(user, mount),
-        exposed: this.#bindsFor(user),
+        exposedFolders: this.#bindsFor(user),
         onMounted: support.onMounted,
       });
       this.#containers.set(user.name, container);
@@ -112,7 +112,7 @@ export class Containers {
       env: { ...sandboxEnvironment(), ...env },
       stdio: ['ignore', pipe.writer, pipe.writer],
       detached: true,
-      timeout: JOB_TIMEOUT,
+      timeout: JOB_TIMEOUT_MS,
       killSignal: 'SIGKILL',
     });
     closeSync(pipe.writer);
@@ -121,17 +121,19 @@ export class Containers {
     killGroup(child.pid!);
     pipe.close();
     if (code === 0) return;
-    const how = child.killed
-      ? `did not complete within ${JOB_TIMEOUT / 1000} s`
+    const exitDescription = child.killed
+      ? `did not complete within ${JOB_TIMEOUT_MS / 1000} s`
       : code === null
         ? `was killed by ${signal}`
         : `exited with code ${code}`;
-    throw new SetupError(describeFailure(`the job ${name} ${how}`, readFileSync(log, 'utf8').split('\n')));
+    throw new SetupError(
+      describeFailure(`the job ${name} ${exitDescription}`, readFileSync(log, 'utf8').split('\n')),
+    );
   }
 
   #bindsFor({ container, data }: ContainerNode): readonly BindSpec[] {
     const { support, planFolder } = this.#options;
-    const writable = [...support.needed, ...(data === undefined ? [] : [data])];
+    const writable = [...support.requiredFolders, ...(data === undefined ? [] : [data])];
     const readOnly =
       planFolder !== undefined && isUnusedMountPoint(planFolder, container) ? [planFolder] : [];
     return [...writable, ...readOnly].map((path) => ({

@@ -6,7 +6,7 @@ import { findExecutable } from '../executables.ts';
 import { SetupError } from '../prepare.ts';
 
 const ENGINE_COMMANDS = ['docker', 'podman'] as const;
-const INFO_TIMEOUT = 20_000;
+const INFO_TIMEOUT_MS = 20_000;
 
 export interface Engine {
   readonly client: (typeof ENGINE_COMMANDS)[number];
@@ -24,7 +24,7 @@ export async function findEngine(): Promise<Engine | { readonly why: string }> {
     const { stdout, stderr } = await execa(client, ['info', '--format', '{{json .}}'], {
       reject: false,
       stdin: 'ignore',
-      timeout: INFO_TIMEOUT,
+      timeout: INFO_TIMEOUT_MS,
     });
     const info: unknown = stdout.startsWith('{') ? JSON.parse(stdout) : undefined;
     const kernel = memberOf(info, 'KernelVersion') || memberOf(memberOf(info, 'host'), 'kernel');
@@ -40,9 +40,9 @@ export interface EngineCommandOptions {
   readonly signal?: AbortSignal | undefined;
 }
 
-/** Runs a command and returns its output. Rejects with `SetupError`, whose message starts with `what`. */
+/** Runs a command and returns its output. Rejects with `SetupError`, whose message starts with `description`. */
 export async function runEngine(
-  what: string,
+  description: string,
   [program = '', ...args]: readonly string[],
   { input = '', signal }: EngineCommandOptions = {},
 ): Promise<string> {
@@ -53,5 +53,5 @@ export async function runEngine(
   });
   if (!failed) return stdout;
   const output = outputTail((stderr.trim() === '' ? stdout : stderr).split('\n'));
-  throw new SetupError(`${what} failed: ${output || shortMessage}`);
+  throw new SetupError(`${description} failed: ${output || shortMessage}`);
 }

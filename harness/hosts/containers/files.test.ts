@@ -75,11 +75,11 @@ const bindMount = (path: string, isReadOnly = false): Mount => ({
 });
 
 async function sourcesOf(users: readonly StorageUser[], results: readonly string[] = []) {
-  const storage = await createStorage(users, { shared: join(folder, 'shared'), results });
+  const storage = await createStorage(users, { sharedFolder: join(folder, 'shared'), results });
   const sources = users.map((user) =>
     storage.sourceOf(user, user.container.mounts[0]!).slice(folder.length + 1),
   );
-  return { sources, shared: storage.shared };
+  return { sources, shared: storage.sharedFolders };
 }
 
 test("a volume is on a node's disk unless several nodes share it, and starts with the image's files", async () => {

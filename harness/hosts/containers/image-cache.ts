@@ -49,22 +49,22 @@ export interface ImageCache {
   /** The path of the cache in the sandbox. */
   readonly folder: string;
   /** Arguments to put before a command that accesses the folder. */
-  readonly within: readonly string[];
+  readonly commandPrefix: readonly string[];
 }
 
 export function localImageCache(): ImageCache {
   const base = process.env['XDG_CACHE_HOME'] || join(homedir(), '.cache');
-  return { folder: join(base, 'faultline', 'images'), within: [] };
+  return { folder: join(base, 'faultline', 'images'), commandPrefix: [] };
 }
 
 /** Returns the folder that holds the files of the image `id`. `key` identifies those files. */
 export async function unpackImage(
   { client }: Engine,
-  { folder, within }: ImageCache,
+  { folder, commandPrefix }: ImageCache,
   { id, key, name }: { readonly id: string; readonly key: string; readonly name: string },
   onUnpack: () => void,
 ): Promise<string> {
-  const operation = [...within, 'sh', '-c', OPERATIONS, folder, key, randomBytes(6).toString('hex')];
+  const operation = [...commandPrefix, 'sh', '-c', OPERATIONS, folder, key, randomBytes(6).toString('hex')];
   if ((await runEngine(`opening the image cache ${folder}`, [...operation, 'find'])) !== 'found') {
     onUnpack();
     const { failed, stderr } = await execa('sh', ['-c', UNPACK_SCRIPT, client, id, ...operation], {

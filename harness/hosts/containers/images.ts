@@ -50,16 +50,16 @@ export class ImageSource {
   }
 
   /** Runs a slow command, such as a build. Rejects with `SetupError`. */
-  async run(what: string, argv: readonly string[]): Promise<void> {
+  async run(description: string, argv: readonly string[]): Promise<void> {
     const { onStep, signal } = this.#options;
-    onStep(what);
-    await runEngine(what, argv, { signal });
+    onStep(description);
+    await runEngine(description, argv, { signal });
   }
 
   /** `pull` is the command that fetches a missing image, or null if the image must not be pulled. */
   async image(name: string, pull?: readonly string[] | null): Promise<Image> {
-    const known = this.#images.get(name);
-    if (known !== undefined) return known;
+    const cached = this.#images.get(name);
+    if (cached !== undefined) return cached;
     const { engine, cache, onStep } = this.#options;
     const inspect = (): Promise<string> =>
       runEngine(`inspecting ${name}`, [engine.client, 'image', 'inspect', '--', name]);

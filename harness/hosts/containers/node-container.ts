@@ -34,11 +34,11 @@ export class NodeContainer {
     const { container, name, address, addressOf } = options;
     this.#options = options;
     this.#hostname = container.hostname ?? name;
-    const own = container.hosts.map(
+    const hostLines = container.hosts.map(
       ({ name, target }) => `${isIP(target) ? target : addressOf(target)} ${name}\n`,
     );
     const etc = {
-      hosts: `${address} ${this.#hostname}\n${own.join('')}${readFileSync('/etc/hosts', 'utf8')}`,
+      hosts: `${address} ${this.#hostname}\n${hostLines.join('')}${readFileSync('/etc/hosts', 'utf8')}`,
       hostname: `${this.#hostname}\n`,
       // No name server listens at this address, so a lookup of an unknown name fails at once.
       'resolv.conf': 'nameserver 127.0.0.1\n',
@@ -47,7 +47,7 @@ export class NodeContainer {
   }
 
   async create(): Promise<void> {
-    const { container, folder, within, data, sdkOutput, outputs } = this.#options;
+    const { container, folder, commandPrefix, data, sdkOutput, outputs } = this.#options;
     if (sdkOutput !== undefined) {
       mkdirSync(sdkOutput, { recursive: true });
       chmodSync(sdkOutput, 0o1777);
@@ -59,7 +59,9 @@ export class NodeContainer {
       value,
     ]);
     const script = 'while [ $# -gt 0 ]; do echo "$2" >"$1" || exit; shift 2; done';
-    await runCommand([...within, 'sh', '-c', script, 'sysctl', ...writes], { shownAs: ['sysctl'] });
+    await runCommand([...commandPrefix, 'sh', '-c', script, 'sysctl', ...writes], {
+      displayArgv: ['sysctl'],
+    });
     await this.files.mount();
     this.#account = this.#findAccount();
     if (data !== undefined && existsSync(data)) chownSync(data, this.#account.uid, this.#account.gid);

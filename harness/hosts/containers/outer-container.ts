@@ -58,14 +58,14 @@ export async function ensureImage(
 ): Promise<void> {
   const { client } = container.engine;
   const image = imageOf(container);
-  const what = "building the sandbox's image";
-  if (await runEngine(what, [client, 'image', 'inspect', image]).catch(() => false)) return;
+  const description = "building the sandbox's image";
+  if (await runEngine(description, [client, 'image', 'inspect', image]).catch(() => false)) return;
   if (container.files === 'machine') {
-    await runEngine(what, [client, 'import', '-', image], { input: EMPTY_ARCHIVE, signal });
+    await runEngine(description, [client, 'import', '-', image], { input: EMPTY_ARCHIVE, signal });
     return;
   }
   onBuild();
-  await runEngine(what, [client, 'build', '--force-rm', '--tag', image, '-'], {
+  await runEngine(description, [client, 'build', '--force-rm', '--tag', image, '-'], {
     input: dockerfileText(),
     signal,
   });
@@ -109,7 +109,7 @@ export function nodeExecutableFor({ files }: OuterContainer): string {
 export function containerImageCache(container: OuterContainer): ImageCache {
   return {
     folder: `${CACHE_MOUNT}/unpacked`,
-    within: inOuterContainer(container, { readOnly: [] }, ['env']),
+    commandPrefix: inOuterContainer(container, { readOnly: [] }, ['env']),
   };
 }
 

@@ -33,13 +33,17 @@ export function mountOptions(
 ): readonly string[] {
   const machine = files === 'machine' ? topFolders() : [];
   const programs = files === 'machine' ? [process.execPath, ...(process.env['PATH'] ?? '').split(':')] : [];
-  const wanted = [...readOnly.filter((path) => path !== process.execPath), ...programs, installationFolder()]
+  const requiredPaths = [
+    ...readOnly.filter((path) => path !== process.execPath),
+    ...programs,
+    installationFolder(),
+  ]
     .filter((path) => isAbsolute(path) && existsSync(path))
     .flatMap((path) => [path, realpathSync(path)])
     .filter(
       (path) => !IMAGE_FOLDERS.test(path) && (path === '/tmp' || !CONTAINER_OWN_FOLDERS.includes(path)),
     );
-  const all = [...new Set([...machine, ...wanted])];
+  const all = [...new Set([...machine, ...requiredPaths])];
   const outermost = all.filter((path) => !all.some((other) => other !== path && isBelow(path, other)));
   const results = writable === undefined ? [] : [...new Set([writable, realpathSync(writable)])];
   // A path through a symbolic link of a mounted folder already leads to the real folder.

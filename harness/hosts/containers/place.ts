@@ -66,8 +66,8 @@ async function containerWithHostFiles(engine: Engine): Promise<OuterContainer | 
   if (engine.kernel !== release())
     return "the engine runs on another machine, without this machine's programs";
   const container: OuterContainer = { engine, files: 'machine' };
-  const { works, why } = await tryContainer(container);
-  return works ? container : `it does not work there: ${why}`;
+  const { isSupported, why } = await tryContainer(container);
+  return isSupported ? container : `it does not work there: ${why}`;
 }
 
 async function whyNoDirectSandbox(hasImages: boolean): Promise<string | undefined> {

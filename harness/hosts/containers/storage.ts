@@ -22,7 +22,7 @@ export interface StorageUser {
 
 export interface StorageOptions {
   /** The folder for storage that belongs to no single node. */
-  readonly shared: string;
+  readonly sharedFolder: string;
   /** Folders that are omitted from copies, because they hold the results of runs. */
   readonly results: readonly string[];
   /** Called before a bind mount is copied into a node's data folder. */
@@ -40,7 +40,7 @@ export interface Storage {
   /** Returns the file or folder to mount. */
   sourceOf(user: StorageUser, mount: Mount): string;
   /** The writable folders that several nodes share, as volume names or paths. */
-  readonly shared: readonly string[];
+  readonly sharedFolders: readonly string[];
 }
 
 export async function createStorage(
@@ -58,7 +58,7 @@ export async function createStorage(
     groups.set(key, [...(groups.get(key) ?? []), use]);
   }
   const sources = new Map<StorageUse, string>();
-  const shared: string[] = [];
+  const sharedFolders: string[] = [];
   for (const [key, group] of groups) {
     const { user, mount } = group[0]!;
     const isWritten = group.some((use) => !use.mount.isReadOnly);
@@ -66,20 +66,20 @@ export async function createStorage(
     let path = key;
     if (mount.type === 'volume' || isWritten || !existsSync(key)) {
       const name = mount.type === 'bind' ? basename(key) : (mount.name ?? basename(mount.target));
-      path = unusedPath(join(nodes.length === 1 ? nodes[0]! : options.shared, 'volumes'), name);
+      path = unusedPath(join(nodes.length === 1 ? nodes[0]! : options.sharedFolder, 'volumes'), name);
       if (mount.type === 'bind' && nodes.length === 1 && existsSync(key))
         options.onCopy?.({ source: realpathSync(key), copy: path });
       if (mount.type === 'bind') await copyBind(key, path, options.results);
       else await fillVolume(path, group.find((use) => hasImageFiles(use)) ?? { user, mount });
       if (nodes.length > 1 && isWritten && statSync(path).isDirectory())
-        shared.push(mount.type === 'bind' ? key : name);
+        sharedFolders.push(mount.type === 'bind' ? key : name);
     }
     for (const use of group)
       sources.set(use, use.mount.type === 'bind' ? join(path, relative(key, use.mount.source)) : path);
   }
   return {
     sourceOf: (user, mount) => sources.get(uses.find((use) => use.user === user && use.mount === mount)!)!,
-    shared,
+    sharedFolders,
   };
 }
 
@@ -87,9 +87,9 @@ export async function createStorage(
  * Returns a key that is equal for mounts that share their files. For a bind mount it is the path to copy: the outermost
  * enclosing path that a job can write, or else the innermost that a node can write.
  */
-function keyOf({ user, mount }: StorageUse, all: readonly StorageUse[]): string {
+function keyOf({ user, mount }: StorageUse, storageUses: readonly StorageUse[]): string {
   if (mount.type === 'volume') return mount.name ?? `${user.name}:${mount.target}`;
-  const writers = all
+  const writers = storageUses
     .flatMap(({ user: { data }, mount: other }) =>
       other.type === 'bind' && !other.isReadOnly && isBelow(mount.source, other.source)
         ? [{ data, source: other.source }]
@@ -114,15 +114,21 @@ function hasImageFiles({ user, mount }: StorageUse): boolean {
 }
 
 /** A new volume receives the image's files at its target, with their owner and mode. */
-async function fillVolume(path: string, use: StorageUse): Promise<void> {
-  if (!hasImageFiles(use)) return mkdirSync(path, { mode: 0o755 });
-  await runCommand(['cp', '-a', '-T', resolveBelow(use.user.container.root, use.mount.target), path]);
+async function fillVolume(path: string, storageUse: StorageUse): Promise<void> {
+  if (!hasImageFiles(storageUse)) return mkdirSync(path, { mode: 0o755 });
+  await runCommand([
+    'cp',
+    '-a',
+    '-T',
+    resolveBelow(storageUse.user.container.root, storageUse.mount.target),
+    path,
+  ]);
 }
 
 /** A missing source becomes an empty folder, as in Docker. */
-async function copyBind(given: string, path: string, results: readonly string[]): Promise<void> {
-  if (!existsSync(given)) return mkdirSync(path, { mode: 0o755 });
-  const source = realpathSync(given);
+async function copyBind(sourcePath: string, path: string, results: readonly string[]): Promise<void> {
+  if (!existsSync(sourcePath)) return mkdirSync(path, { mode: 0o755 });
+  const source = realpathSync(sourcePath);
   if (statSync(source).isFile()) return void (await runCommand(['cp', '-p', source, path]));
   const omitted = results
     .map((folder) => realpathSync(folder))
@@ -130,11 +136,13 @@ async function copyBind(given: string, path: string, results: readonly string[])
   const size = await runCommand(['du', '-sk', ...omitted.map((folder) => `--exclude=${folder}`), source]);
   if (Number.parseInt(size) > MAX_COPY_KIB)
     throw new Error(
-      `${given} is mounted writable, so it must be copied, but it has more than 1 GiB; mount it with \`:ro\`, or use a named volume`,
+      `${sourcePath} is mounted writable, so it must be copied, but it has more than 1 GiB; mount it with \`:ro\`, or use a named volume`,
     );
   mkdirSync(path);
   const excludes = omitted.map((folder) => `--exclude=./${relative(source, folder)}`);
   const script =
     'to=$1; shift; { tar -c -C "$0" --anchored "$@" . || kill $$; } | tar -x -p --numeric-owner -C "$to"';
-  await runCommand(['sh', '-c', script, source, path, ...excludes], { shownAs: ['cp', '-a', given, path] });
+  await runCommand(['sh', '-c', script, source, path, ...excludes], {
+    displayArgv: ['cp', '-a', sourcePath, path],
+  });
 }

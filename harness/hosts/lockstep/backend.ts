@@ -24,8 +24,8 @@ export class LockstepBackend extends NodeNamespaces implements Backend {
     delegateSetup((argv, input) => request('runSetup', argv, input));
   }
 
-  override async up(): Promise<void> {
-    await super.up();
+  override async setUp(): Promise<void> {
+    await super.setUp();
     const endpoints = [...this.nodes, CLIENTS].map((end) => [addressOf(end, this), end] as const);
     request('setNetwork', {
       endpoints: Object.fromEntries(endpoints),
@@ -34,22 +34,22 @@ export class LockstepBackend extends NodeNamespaces implements Backend {
     });
   }
 
-  override shown(folder: string, node: NodeId): Promise<string> {
+  override shortPathTo(folder: string, node: NodeId): Promise<string> {
     request('keepInMemory', folder);
-    return super.shown(folder, node);
+    return super.shortPathTo(folder, node);
   }
 
   override containerSupport(): ContainerSupport {
     return {
       ...super.containerSupport(),
-      needed: [TRACER_FOLDER],
+      requiredFolders: [TRACER_FOLDER],
       onMounted: (root, mounts) => request('setMounts', root, mounts),
     };
   }
 
-  override place(node: NodeId): NodeSandbox {
+  override sandboxOf(node: NodeId): NodeSandbox {
     return {
-      ...super.place(node),
+      ...super.sandboxOf(node),
       env: { [NODE_VARIABLE]: node },
       clock: {
         set: async (skew) => request('skew', node, skew),
@@ -72,13 +72,13 @@ export class LockstepBackend extends NodeNamespaces implements Backend {
     request('addDisk', node, folder, { logsNames, syncLatency });
     return {
       wrapper: [],
-      trouble: async (trouble) => request('trouble', node, trouble),
+      trouble: async (diskFault) => request('trouble', node, diskFault),
       counters: async () => request('diskCounters', node),
       settle: async () => request('settle', node),
       powerOff: async (loses = 'unsynced', seed = 0) => request('powerOff', node, loses, seed),
       failWaitingSyncs: async () => request('failWaitingSyncs', node),
       powerOn: async () => request('powerOn', node),
-      flip: async (where) => request('flip', node, where) ?? undefined,
+      flip: async (relativePosition) => request('flip', node, relativePosition) ?? undefined,
       watch: (moment, isUrgent) => this.#momentWatches.watch(node, moment, isUrgent),
       releaseHolds: async () => request('release', node, null),
       trace: async () => request('fileTrace', node),

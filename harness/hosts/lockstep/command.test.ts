@@ -33,12 +33,12 @@ describe.runIf(available)('a command in lockstep', () => {
       date -u; od -N8 -x /dev/urandom; mktemp; stat -c '%y %d' $(mktemp); stat -f -c %f /
       cat /proc/sys/kernel/random/uuid /proc/loadavg /proc/stat /proc/meminfo /proc/self/stat /proc/self/status
       for name in a b c; do (for turn in 1 2 3 4 5 6; do printf $name; done) & done; wait`;
-    const [first, again, other] = await Promise.all(
+    const [first, rerun, other] = await Promise.all(
       [1, 1, 2].map((seed) => run(['sh', '-c', script], { seed })),
     );
     expect(first!.output).toContain('Jan  1 00:00:00');
-    expect(again!.output).toBe(first!.output);
-    expect(compareRuns(first!.folder, again!.folder)).toMatchObject({ isExact: true, difference: null });
+    expect(rerun!.output).toBe(first!.output);
+    expect(compareRuns(first!.folder, rerun!.folder)).toMatchObject({ isExact: true, difference: null });
     const [lines, otherLines] = [first!, other!].map(({ output }) => output.split('\n'));
     expect(otherLines![1], 'random bytes').not.toBe(lines![1]);
     expect(otherLines!.at(-1), 'order').not.toBe(lines!.at(-1));
@@ -77,11 +77,11 @@ describe.runIf(available)('a command in lockstep', () => {
       for (const name of 'abc') new Worker('for (let i = 0; i < 9; i++) require("fs").writeSync(1, "' + name + '")', { eval: true });
       for (const end = Date.now() + 5; Date.now() < end; );
       setTimeout(() => console.log(Math.random(), performance.now() > 3.6e6), 3.6e6);`;
-      const [first, again] = await Promise.all(
+      const [first, rerun] = await Promise.all(
         [1, 1].map((seed) => run([process.execPath, '-e', script], { seed })),
       );
       expect(first!.output).toMatch(/^[abc]{27}0\.\d+ true\n$/);
-      expect([again!.output, again!.hash]).toEqual([first!.output, first!.hash]);
+      expect([rerun!.output, rerun!.hash]).toEqual([first!.output, first!.hash]);
     },
   );
 
@@ -104,9 +104,9 @@ describe.runIf(available)('a command in lockstep', () => {
     { tags: ['deep'] },
     async () => {
       const program = join(await buildFixtures('cc -O2 -pthread -o spin two-phases.c'), 'spin');
-      const [first, again] = [await run([program]), await run([program])];
+      const [first, rerun] = [await run([program]), await run([program])];
       expect([first.output, first.end]).toEqual(['done\n', { kind: 'exited', code: 0 }]);
-      expect(again.hash).toBe(first.hash);
+      expect(rerun.hash).toBe(first.hash);
     },
   );
 

@@ -43,7 +43,7 @@ export async function runInLockstep(
   }: CommandOptions,
 ): Promise<TracerSummary | undefined> {
   env ??= tracedEnvironment(sandboxEnvironment(), { isCommand: true }).env;
-  const lease = await Lease.take({ cwd, env, alias, use: 'commands' });
+  const lease = await Lease.acquire({ cwd, env, alias, use: 'commands' });
   const { tracer } = lease;
   const report = (text: Buffer | string): void => appendFileSync(join(folder, OUTPUT_FILE), text);
   const kill = (): void => tracer.kill();

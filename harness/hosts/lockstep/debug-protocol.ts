@@ -16,7 +16,7 @@ export interface WatchedRange {
 }
 
 /** Runs a thread until an event has occurred `count` times. */
-export type Move = { readonly count: number } & (
+export type ThreadMove = { readonly count: number } & (
   | { readonly kind: 'instruction' | 'signal' }
   | { readonly kind: 'address'; readonly address: number }
   | { readonly kind: 'watch'; readonly watch: WatchedRange }
@@ -27,7 +27,7 @@ export type Move = { readonly count: number } & (
  * again, and it does not depend on the breakpoints that are set.
  */
 export interface Position extends Stretch {
-  readonly moves: readonly Move[];
+  readonly moves: readonly ThreadMove[];
 }
 
 /** After the last step, while the remaining processes still exist. */
@@ -108,7 +108,7 @@ export interface StopReport {
   readonly instructions: number;
 }
 
-export interface SeenProgram {
+export interface ObservedProgram {
   readonly executable: string;
   readonly stretches: number;
   readonly isDebugged: boolean;
@@ -120,7 +120,7 @@ export type DebugReport =
   | StopReport
   /** The stretch of `go to` has ended before its position, or `seek` has found no program. The run waits to be ended. */
   | { readonly kind: 'missed'; readonly instructions: number; readonly previous?: Stretch | undefined }
-  | { readonly kind: 'ended'; readonly end: TracerEnd; readonly programs: readonly SeenProgram[] };
+  | { readonly kind: 'ended'; readonly end: TracerEnd; readonly programs: readonly ObservedProgram[] };
 
 export interface ThreadInfo {
   readonly pid: number;

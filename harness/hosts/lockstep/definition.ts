@@ -17,7 +17,7 @@ export const lockstep: HostDefinition = {
     endRun: async () => (await import('./requests.ts')).request('endRun'),
     async backend({ nodes, identities, visiblePaths }) {
       const { LockstepBackend } = await import('./backend.ts');
-      return new LockstepBackend({ nodes, identities, needed: visiblePaths });
+      return new LockstepBackend({ nodes, identities, neededPaths: visiblePaths });
     },
   },
 };

@@ -29,23 +29,26 @@ test('a traced plan gets a fixed locale, and its recorded environment has no val
 
 test("a replay gets environment variables of the recorded names and lengths, even if the machine's differ", () => {
   const { env, record } = tracedEnvironment(CI_ENV);
-  const replayed = tracedEnvironment(LAPTOP_ENV, { recorded: record }).env;
+  const replayed = tracedEnvironment(LAPTOP_ENV, { recordedEnvironment: record }).env;
   expect(replayed).toMatchObject({ USER: 'runner', TZ: 'UTC', JAVA_HOME: '////////opt/java' });
   expect(replayed['PATH']).toMatch(/^\/opt\/bin:\/bin:\/+$/);
   expect(sizesOf(replayed)).toEqual(sizesOf(env));
 });
 
 test('a replay in an unchanged environment needs no placeholder values, and can itself be replayed', () => {
-  const recorded = tracedEnvironment(CI_ENV).record;
-  const { env, record } = tracedEnvironment(LAPTOP_ENV, { recorded, usesOwnVariables: true });
+  const recordedEnvironment = tracedEnvironment(CI_ENV).record;
+  const { env, record } = tracedEnvironment(LAPTOP_ENV, { recordedEnvironment, usesOwnVariables: true });
   expect(env['JOB']).toBe('a longer value');
   expect(Object.keys(env)).not.toContain('TOKEN');
-  expect(tracedEnvironment(LAPTOP_ENV, { recorded: record }).env).toEqual(env);
+  expect(tracedEnvironment(LAPTOP_ENV, { recordedEnvironment: record }).env).toEqual(env);
 });
 
 test('the replay of a command gets the recorded locale', () => {
   const { record } = tracedEnvironment(CI_ENV, { isCommand: true });
-  const { env } = tracedEnvironment({ ...LAPTOP_ENV, LANG: 'de_DE' }, { recorded: record, isCommand: true });
+  const { env } = tracedEnvironment(
+    { ...LAPTOP_ENV, LANG: 'de_DE' },
+    { recordedEnvironment: record, isCommand: true },
+  );
   expect(env['LC_ALL']).toBe('fr_FR');
   expect(Object.keys(env)).not.toContain('LANG');
 });

@@ -13,7 +13,7 @@ export interface EnvironmentRecord {
 
 export interface EnvironmentOptions {
   /** The environment of the run that this one replays. */
-  readonly recorded?: EnvironmentRecord | undefined;
+  readonly recordedEnvironment?: EnvironmentRecord | undefined;
   /** Gives programs this machine's values even where that changes the size of the environment, instead of stand-ins. */
   readonly usesOwnVariables?: boolean | undefined;
   /** A command keeps the user's locale and terminal, which the nodes and clients of a plan do not get. */
@@ -41,18 +41,18 @@ const PATH_PADDING = { unit: 2048, reserve: 1024 } as const;
 
 /** Returns the environment of any traced command. */
 export function stableEnvironment(env: NodeJS.ProcessEnv): Record<string, string> {
-  const kept = Object.entries({ ...env, OPENSSL_ia32cap: OPENSSL_CAPABILITIES })
+  const keptVariables = Object.entries({ ...env, OPENSSL_ia32cap: OPENSSL_CAPABILITIES })
     .filter(([name]) => !VOLATILE_VARIABLES.test(name))
     .sort(([one], [other]) => (one < other ? -1 : 1));
-  return Object.fromEntries(kept);
+  return Object.fromEntries(keptVariables);
 }
 
 /** Returns the variables whose names match one of the patterns, in which `*` is any text, and those that every run needs. */
 export function variablesMatching(env: Variables, patterns: readonly string[]): Variables {
-  const named = new RegExp(`^(${patterns.map((pattern) => pattern.replaceAll('*', '.*')).join('|')})$`);
+  const namePattern = new RegExp(`^(${patterns.map((pattern) => pattern.replaceAll('*', '.*')).join('|')})$`);
   const isKept = (name: string): boolean =>
-    [named, REQUIRED_VARIABLES, MACHINE_SPECIFIC_VARIABLES, RESTORED_VARIABLES].some((each) =>
-      each.test(name),
+    [namePattern, REQUIRED_VARIABLES, MACHINE_SPECIFIC_VARIABLES, RESTORED_VARIABLES].some((pattern) =>
+      pattern.test(name),
     );
   return Object.fromEntries(Object.entries(env).filter(([name]) => isKept(name)));
 }
@@ -63,32 +63,38 @@ export function variablesMatching(env: Variables, patterns: readonly string[]): 
  * read the variable cannot tell the difference.
  */
 export function tracedEnvironment(
-  inherited: Variables,
-  { recorded, usesOwnVariables = false, isCommand = false }: EnvironmentOptions = {},
+  inheritedVariables: Variables,
+  { recordedEnvironment, usesOwnVariables = false, isCommand = false }: EnvironmentOptions = {},
 ): { env: Variables; record: EnvironmentRecord } {
-  const given = isCommand ? inherited : { TZ: 'UTC', ...inherited, ...FIXED_VARIABLES };
-  const all = stableEnvironment({ ...CACHE_DISABLING_VARIABLES, ...given, ...recorded?.values });
+  const baseVariables = isCommand
+    ? inheritedVariables
+    : { TZ: 'UTC', ...inheritedVariables, ...FIXED_VARIABLES };
+  const all = stableEnvironment({
+    ...CACHE_DISABLING_VARIABLES,
+    ...baseVariables,
+    ...recordedEnvironment?.values,
+  });
   const available = Object.entries(all).filter(([name]) => isCommand || !PREFERENCE_VARIABLE.test(name));
-  const lengths = recorded
-    ? Object.entries(recorded.lengths)
+  const lengths = recordedEnvironment
+    ? Object.entries(recordedEnvironment.lengths)
     : available.map(([name, value]) => [name, paddedLengthOf(name, value)] as const);
   const resized = lengths.map(([name, length]): readonly [string, string] => {
-    const own = Object.hasOwn(all, name) ? padPath(name, all[name]!, length) : undefined;
+    const ownValue = Object.hasOwn(all, name) ? padPath(name, all[name]!, length) : undefined;
     if (
-      own !== undefined &&
-      (usesOwnVariables || REQUIRED_VARIABLES.test(name) || Buffer.byteLength(own) === length)
+      ownValue !== undefined &&
+      (usesOwnVariables || REQUIRED_VARIABLES.test(name) || Buffer.byteLength(ownValue) === length)
     )
-      return [name, own];
+      return [name, ownValue];
     return [usesOwnVariables ? placeholderName(name) : name, placeholderValue(name, length)];
   });
   const env = Object.fromEntries([
     ...available.filter(([name]) => MACHINE_SPECIFIC_VARIABLES.test(name)),
     ...resized,
   ]);
-  const kept = Object.entries(env).filter(([name]) => name !== 'HOME');
+  const keptVariables = Object.entries(env).filter(([name]) => name !== 'HOME');
   const record = {
-    lengths: Object.fromEntries(kept.map(([name, value]) => [name, Buffer.byteLength(value)])),
-    values: Object.fromEntries(kept.filter(([name]) => RESTORED_VARIABLES.test(name))),
+    lengths: Object.fromEntries(keptVariables.map(([name, value]) => [name, Buffer.byteLength(value)])),
+    values: Object.fromEntries(keptVariables.filter(([name]) => RESTORED_VARIABLES.test(name))),
   };
   return { env, record };
 }

@@ -34,7 +34,7 @@ export async function startDriver(
     spinLimit: DEFAULT_SPIN_LIMIT_SECONDS,
     tools: run.tools,
   };
-  const lease = await Lease.take({
+  const lease = await Lease.acquire({
     cwd: process.cwd(),
     env,
     alias,
@@ -44,19 +44,19 @@ export async function startDriver(
   const output = tracer.output.map((stream) => stream.pipe(new PassThrough()));
   // A run that is alone takes the same two steps as one in a campaign, so that both have the same hash.
   if (isReusable && !tracer.hasDriver) await tracer.request('start driver', options);
-  const ended = tracer.request('trace', options).then(async (reply): Promise<SandboxEnd> => {
+  const whenEnded = tracer.request('trace', options).then(async (reply): Promise<SandboxEnd> => {
     const end = reply?.summary?.end;
     tracer.output.forEach((stream, index) => stream.unpipe(output[index]).resume());
     // A driver that has ended may have left messages unread, which must not reach the next one.
     if (end?.kind !== 'exited' || end.code !== 0) tracer.isReusable = false;
     await lease.release();
-    const how =
+    const exitDescription =
       end?.kind === 'exited' ? `exit code ${end.code}` : end?.kind === 'killed' ? end.signal : undefined;
     return {
-      how: how ?? (await tracer.exited),
+      how: exitDescription ?? (await tracer.whenExited),
       mistake: unmatchedText('holds.in', reply?.summary?.holds?.unmatched),
       abandoned: end?.kind === 'unsupported' ? end.reason : undefined,
     };
   });
-  return { channel: tracer.child, output, ended, kill: () => tracer.kill() };
+  return { channel: tracer.child, output, whenEnded, kill: () => tracer.kill() };
 }

@@ -32,7 +32,7 @@ export class Lease {
     this.#key = key;
   }
 
-  static async take(setup: TracerSetup): Promise<Lease> {
+  static async acquire(setup: TracerSetup): Promise<Lease> {
     const key = JSON.stringify(setup);
     for (const lease of idleLeases) {
       if (lease.#key !== key) continue;

@@ -161,7 +161,7 @@ export interface TracerControl {
   /** Declares the mounts below the root of a container, in the order of mounting. */
   setMounts(root: string, mounts: readonly MountPoint[]): void;
   addDisk(node: string, folder: string, settings: DiskSettings): void;
-  trouble(node: string, trouble: DiskFault | null): void;
+  trouble(node: string, diskFault: DiskFault | null): void;
   diskCounters(node: string): DiskCounters;
   settle(node: string): void;
   powerOff(node: string, loses: Losses, seed: number): DataLoss;
@@ -169,7 +169,7 @@ export interface TracerControl {
   restartMachine(node: string): void;
   powerOn(node: string): void;
   failWaitingSyncs(node: string): void;
-  flip(node: string, where: number): FlippedBit | null;
+  flip(node: string, relativePosition: number): FlippedBit | null;
   /** With `isUrgent`, the driver is told at once, before the node's other threads have run. */
   watch(node: string, id: number, moment: Moment, isUrgent: boolean): void;
   /** Like `watch`, for a moment that stops one thread. `takeMoments` reports it without an operation. */

@@ -23,7 +23,7 @@ export function request<Name extends keyof TracerControl>(
 
 /** Watches for moments on all nodes of a run. */
 export class MomentWatches {
-  readonly #pending = new Map<number, (operation: FileOperation | null) => void>();
+  readonly #pendingCallbacks = new Map<number, (operation: FileOperation | null) => void>();
   #nextId = 0;
 
   constructor() {
@@ -31,8 +31,8 @@ export class MomentWatches {
     const earlier = process.listeners(MOMENT_SIGNAL);
     process.on(MOMENT_SIGNAL, () => {
       for (const [id, operation] of request('takeMoments')) {
-        this.#pending.get(id)?.(operation);
-        this.#pending.delete(id);
+        this.#pendingCallbacks.get(id)?.(operation);
+        this.#pendingCallbacks.delete(id);
       }
     });
     for (const listener of earlier) process.off(MOMENT_SIGNAL, listener);
@@ -42,13 +42,15 @@ export class MomentWatches {
     node: string,
     moment: Moment,
     isUrgent = false,
-  ): { reached: Promise<FileOperation | null>; release: () => Promise<void> } {
+  ): { whenReached: Promise<FileOperation | null>; release: () => Promise<void> } {
     const id = this.#nextId++;
-    const reached = new Promise<FileOperation | null>((resolve) => this.#pending.set(id, resolve));
+    const whenReached = new Promise<FileOperation | null>((resolve) =>
+      this.#pendingCallbacks.set(id, resolve),
+    );
     const isThread = isThreadMoment(moment);
     request(isThread ? 'watchThreads' : 'watch', node, id, moment, isUrgent);
     return {
-      reached,
+      whenReached,
       release: async () => (isThread ? request('releaseThread', id) : request('release', node, id)),
     };
   }

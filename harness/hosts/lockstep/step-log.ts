@@ -101,13 +101,13 @@ export interface StepDifference {
 }
 
 /** Returns undefined if both logs have the same records. */
-export function firstDifferentStep(recorded: StoredSteps, now: StoredSteps): StepDifference | undefined {
-  const [one, other] = [readFileSync(recorded.file), readFileSync(now.file)];
+export function firstDifferentStep(recordedSteps: StoredSteps, now: StoredSteps): StepDifference | undefined {
+  const [one, other] = [readFileSync(recordedSteps.file), readFileSync(now.file)];
   if (one.equals(other)) return undefined;
   const index = Math.floor(firstDifferentByte(one, other) / RECORD_BYTES);
   return {
     step: index + 1,
-    recorded: stepAt(one, index, recorded.groups),
+    recorded: stepAt(one, index, recordedSteps.groups),
     now: stepAt(other, index, now.groups),
   };
 }

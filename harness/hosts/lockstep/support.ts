@@ -9,7 +9,7 @@ import { sandboxAvailability } from '../sandbox/support.ts';
 import { OUTPUT_FILE, runInLockstep } from './command.ts';
 
 interface SupportProblem {
-  readonly why: string;
+  readonly reason: string;
   readonly hint: string;
 }
 
@@ -23,7 +23,7 @@ const TRIAL_TIMEOUT_MS = 60_000;
  */
 export async function lockstepAvailability(needs?: MachineNeeds): Promise<Availability> {
   const problem = missingRequirement();
-  if (problem !== undefined) return { available: false, why: `${problem.why} (${problem.hint})` };
+  if (problem !== undefined) return { available: false, why: `${problem.reason} (${problem.hint})` };
   return needs === undefined ? sandboxAvailability() : sandboxRuntimeAvailability(needs);
 }
 
@@ -31,18 +31,18 @@ export async function diagnose(): Promise<Diagnosis> {
   const problem = missingRequirement() ?? (await tryTracer());
   return problem === undefined
     ? { state: 'ok', found: 'programs can run deterministically, in virtual time' }
-    : { state: 'poor', found: problem.why, hint: problem.hint };
+    : { state: 'poor', found: problem.reason, hint: problem.hint };
 }
 
 function missingRequirement(): SupportProblem | undefined {
   if (process.platform !== 'linux' || process.arch !== 'x64') {
-    const why = `deterministic runs of programs need Linux on x86-64, and this is ${process.platform} on ${process.arch}`;
-    return { why, hint: 'use an x86-64 Linux machine, or run in real time with --host netns' };
+    const reason = `deterministic runs of programs need Linux on x86-64, and this is ${process.platform} on ${process.arch}`;
+    return { reason, hint: 'use an x86-64 Linux machine, or run in real time with --host netns' };
   }
   try {
     createRequire(import.meta.url).resolve('koffi');
   } catch {
-    return { why: 'the optional package koffi is not installed', hint: 'npm install --include=optional' };
+    return { reason: 'the optional package koffi is not installed', hint: 'npm install --include=optional' };
   }
   return undefined;
 }
@@ -58,10 +58,10 @@ async function tryTracer(): Promise<SupportProblem | undefined> {
     const end = summary?.end;
     if (end?.kind === 'exited' && end.code === 0) return undefined;
     const lines = readFileSync(join(folder, OUTPUT_FILE), 'utf8').trim().split('\n');
-    const why =
+    const reason =
       end?.kind === 'unsupported' ? end.reason : (lines.find((line) => /^\w*Error\b/.test(line)) ?? lines[0]);
     return {
-      why: `the tracer does not work here: ${why || 'it did not finish'}`,
+      reason: `the tracer does not work here: ${reason || 'it did not finish'}`,
       hint: 'it needs Linux 5.9 or later, iproute2, namespaces and ptrace; in a container, use --privileged',
     };
   } finally {

@@ -38,7 +38,7 @@ export class TracerProcess {
   /** The output of the tracer and the driver. */
   readonly output: readonly Readable[];
   /** Resolves with the exit code or signal, as text, when all processes in the sandbox have ended. */
-  readonly exited: Promise<string>;
+  readonly whenExited: Promise<string>;
   /** False once the tracer has ended, or has reported that it cannot return to its first state. */
   isReusable = true;
   hasDriver = false;
@@ -77,7 +77,7 @@ export class TracerProcess {
       .on('line', (line) => this.#onReply(JSON.parse(line) as TracerReply))
       .on('error', () => undefined);
     this.#requests.on('error', () => undefined);
-    this.exited = new Promise<string>((resolve) => {
+    this.whenExited = new Promise<string>((resolve) => {
       child.once('error', (error) => resolve(error.message));
       child.once('close', (code, signal) => resolve(signal ?? `exit code ${code}`));
     }).finally(() => {
@@ -89,7 +89,7 @@ export class TracerProcess {
 
   /** Resolves with undefined if the tracer failed or was killed. By then, all of the run's output has been read. */
   async request(action: TracerRequest['action'], options: TracerOptions): Promise<TracerReply | undefined> {
-    if (!this.isReusable) return this.exited.then(() => undefined);
+    if (!this.isReusable) return this.whenExited.then(() => undefined);
     const request: TracerRequest = {
       action,
       options: { ...options, visiblePaths: [...options.visiblePaths, options.folder, this.#mainScript] },
@@ -110,7 +110,7 @@ export class TracerProcess {
   async close(): Promise<void> {
     this.#requests.end();
     for (const stream of this.output) stream.resume();
-    await this.exited;
+    await this.whenExited;
   }
 
   kill(): void {

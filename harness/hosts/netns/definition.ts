@@ -32,7 +32,7 @@ export const netns: HostDefinition = {
     async backend({ nodes, identities, visiblePaths, faults }) {
       const { Namespaces } = await import('./namespaces.ts');
       const isShaped = faults.some(({ fault }) => fault === 'delay' || fault === 'packet');
-      return new Namespaces({ nodes, identities, needed: visiblePaths, isShaped });
+      return new Namespaces({ nodes, identities, neededPaths: visiblePaths, isShaped });
     },
   },
 };

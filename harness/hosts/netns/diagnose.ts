@@ -3,14 +3,14 @@ import { resolveSandboxRuntime } from '../containers/place.ts';
 import { trySandbox, type SandboxSupport } from '../sandbox/support.ts';
 import type { Diagnosis } from '../availability.ts';
 
-const CAPABILITY_LABELS: { readonly [more in SandboxSupport['can'][number]]: string } = {
+const CAPABILITY_LABELS: { readonly [more in SandboxSupport['capabilities'][number]]: string } = {
   links: 'slow and lossy links',
   disks: 'disk faults',
 };
 
 export async function diagnose(): Promise<Diagnosis> {
-  const { works, can, why, hint } = await trySandbox();
-  if (!works) {
+  const { isSupported, capabilities, why, hint } = await trySandbox();
+  if (!isSupported) {
     if (process.platform !== 'linux')
       return { state: 'poor', found: 'runs only compose files and images here, in a container', hint };
     if ((await resolveSandboxRuntime({ hasImages: false })).kind === 'container')
@@ -21,14 +21,14 @@ export async function diagnose(): Promise<Diagnosis> {
     const found = `not available: ${why}; programs such as etcd use host proxies instead, which supports fewer faults`;
     return { state: 'poor', found, hint };
   }
-  const without = (Object.keys(CAPABILITY_LABELS) as (keyof typeof CAPABILITY_LABELS)[]).filter(
-    (more) => !can.includes(more),
+  const missingCapabilities = (Object.keys(CAPABILITY_LABELS) as (keyof typeof CAPABILITY_LABELS)[]).filter(
+    (capability) => !capabilities.includes(capability),
   );
   const found = `can run programs such as etcd, each node in its own network namespace`;
-  if (without.length === 0) return { state: 'ok', found };
+  if (missingCapabilities.length === 0) return { state: 'ok', found };
   return {
     state: 'poor',
-    found: `${found}; without ${without.map((more) => CAPABILITY_LABELS[more]).join(' and ')}`,
+    found: `${found}; without ${missingCapabilities.map((capability) => CAPABILITY_LABELS[capability]).join(' and ')}`,
     hint: 'these need /dev/net/tun with perl, and /dev/fuse',
   };
 }

@@ -32,10 +32,10 @@ export class Namespaces extends NodeNamespaces implements Backend {
     this.#network = new Network(options);
   }
 
-  override async up(): Promise<void> {
+  override async setUp(): Promise<void> {
     locateExecutables([{ name: 'nft', package: 'nftables' }], sandboxEnvironment()['PATH'] ?? '');
-    await super.up();
-    await this.#network.up();
+    await super.setUp();
+    await this.#network.setUp();
     if (this.#isShaped) await this.#startShaper();
   }
 
@@ -58,7 +58,7 @@ export class Namespaces extends NodeNamespaces implements Backend {
 
   async counters(links: readonly Link[]): Promise<readonly LinkCounters[]> {
     const counters = await this.#network.counters(links);
-    const mangled = await (await this.#shaper)?.mangled(links);
+    const mangled = await (await this.#shaper)?.mangledCounts(links);
     return counters.map((counter, index) => ({ ...counter, mangled: mangled?.[index] ?? 0 }));
   }
 

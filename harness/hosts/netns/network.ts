@@ -66,17 +66,17 @@ export class Network {
     this.#nodes = nodes;
   }
 
-  async up(): Promise<void> {
+  async setUp(): Promise<void> {
     await runCommand(['nft', '-f', '-'], { input: NFT_RULES });
   }
 
   async cut(links: readonly Link[], mode: CutMode): Promise<void> {
     if (mode === 'discard') throw new Error('mode `discard` does not apply to the TCP streams of a program');
     const set = NFT_SET_NAMES[mode];
-    const again = links.filter((link) => this.#cuts.has(this.#addressPair(link)));
+    const alreadyCutLinks = links.filter((link) => this.#cuts.has(this.#addressPair(link)));
     // Use one transaction, so that no packet passes while a link changes mode.
     await this.#applyCommands([
-      ...this.#removalCommands(again),
+      ...this.#removalCommands(alreadyCutLinks),
       ...setElementCommands('add', set, links.map(this.#addressPair)),
     ]);
     for (const link of links) this.#cuts.set(this.#addressPair(link), set);
@@ -124,6 +124,8 @@ function setElementCommands(
   set: NftSetName,
   pairs: readonly string[],
 ): readonly string[] {
-  const once = [...new Set(pairs)];
-  return once.length === 0 ? [] : [`${verb} element ${NFT_TABLE} ${set} { ${once.join(', ')} }`];
+  const uniquePairs = [...new Set(pairs)];
+  return uniquePairs.length === 0
+    ? []
+    : [`${verb} element ${NFT_TABLE} ${set} { ${uniquePairs.join(', ')} }`];
 }

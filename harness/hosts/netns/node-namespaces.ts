@@ -33,7 +33,7 @@ import { bootNode } from './node-boot.ts';
 
 export interface NodeNamespacesOptions extends AddressedNodes {
   /** Paths that a program or client may use, which the sandbox must not hide. */
-  readonly needed: readonly string[];
+  readonly neededPaths: readonly string[];
 }
 
 export class NodeNamespaces {
@@ -43,14 +43,14 @@ export class NodeNamespaces {
   readonly #tcpTuning: TcpTuning;
   #folder = '';
 
-  constructor({ nodes, identities, needed }: NodeNamespacesOptions, tuning: TcpTuning) {
+  constructor({ nodes, identities, neededPaths }: NodeNamespacesOptions, tcpTuning: TcpTuning) {
     this.nodes = nodes;
     this.identities = identities;
-    this.#neededPaths = needed;
-    this.#tcpTuning = tuning;
+    this.#neededPaths = neededPaths;
+    this.#tcpTuning = tcpTuning;
   }
 
-  async up(): Promise<void> {
+  async setUp(): Promise<void> {
     const { nodes } = this;
     if (!isInSandbox()) throw new Error('refusing to create node networks outside a sandbox');
     if (nodes.length > MAX_NODES) throw new Error(`host netns supports at most ${MAX_NODES} nodes`);
@@ -64,7 +64,7 @@ export class NodeNamespaces {
     ]);
   }
 
-  async shown(folder: string, node: NodeId): Promise<string> {
+  async shortPathTo(folder: string, node: NodeId): Promise<string> {
     const path = join(this.#folder, node);
     mkdirSync(path);
     await bind(folder, path);
@@ -77,15 +77,15 @@ export class NodeNamespaces {
     return path;
   }
 
-  place(node: NodeId): NodeSandbox {
+  sandboxOf(node: NodeId): NodeSandbox {
     const network = namespaceFile(this.#folder, node);
     // Give the node its own host name. Each wrapper execs the next, so the PID is the program's.
-    const named = ['unshare', '--uts', 'sh', '-c', 'hostname "$0" 2>/dev/null; exec "$@"', node];
+    const hostnameWrapper = ['unshare', '--uts', 'sh', '-c', 'hostname "$0" 2>/dev/null; exec "$@"', node];
     return {
       processes: new Processes(namespaceProcessLister(network)),
-      within: ['nsenter', `--net=${network}`, ...named],
+      commandPrefix: ['nsenter', `--net=${network}`, ...hostnameWrapper],
       env: {},
-      began: () => undefined,
+      onSpawned: () => undefined,
     };
   }
 
@@ -95,7 +95,7 @@ export class NodeNamespaces {
 
   containerSupport(): ContainerSupport {
     // The leading dot avoids a clash with the name of a node.
-    return { folder: join(this.#folder, '.containers'), needed: [], onMounted: () => undefined };
+    return { folder: join(this.#folder, '.containers'), requiredFolders: [], onMounted: () => undefined };
   }
 
   addresses(node: NodeId): ReturnType<Backend['addresses']> {
@@ -106,12 +106,12 @@ export class NodeNamespaces {
     };
   }
 
-  reach(node: NodeId, port: number, by: 'clients' | 'harness'): Address {
+  addressFor(node: NodeId, port: number, caller: 'clients' | 'harness'): Address {
     const host = addressOf(node, this);
-    return by === 'clients' ? { host, port } : { host, port, localAddress: STATUS_SOURCE_ADDRESS };
+    return caller === 'clients' ? { host, port } : { host, port, localAddress: STATUS_SOURCE_ADDRESS };
   }
 
-  async down(): Promise<void> {
+  async tearDown(): Promise<void> {
     // Nothing to do: everything disappears with the sandbox.
   }
 }

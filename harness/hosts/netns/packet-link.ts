@@ -5,7 +5,7 @@ import { setTimer } from '../os/timer.ts';
 
 interface DelayedPacket {
   readonly packet: Uint8Array;
-  due: number;
+  dueTime: number;
 }
 
 export class PacketLink {
@@ -19,16 +19,16 @@ export class PacketLink {
     this.#deliver = deliver;
     this.#link.pipes.add({
       modeChanged: () => undefined, // this link is shaped but never cut
-      deliverBy: (latest) => {
-        for (const waiting of this.#queue) waiting.due = Math.min(waiting.due, latest);
+      capDeliveryTime: (latest) => {
+        for (const waiting of this.#queue) waiting.dueTime = Math.min(waiting.dueTime, latest);
         this.#release();
       },
     });
   }
 
   /** The number of packets that were lost, duplicated or reordered. */
-  get mangled(): number {
-    return this.#link.mangled;
+  get mangledCount(): number {
+    return this.#link.mangledCount;
   }
 
   shape(shape: Shape | null): void {
@@ -36,20 +36,20 @@ export class PacketLink {
   }
 
   enqueue(packet: Uint8Array): void {
-    for (const { due } of this.#link.scheduleDeliveries(performance.now())) {
-      const next = this.#queue.findLastIndex((waiting) => waiting.due <= due) + 1;
-      this.#queue.splice(next, 0, { packet, due });
+    for (const { dueTime } of this.#link.scheduleDeliveries(performance.now())) {
+      const next = this.#queue.findLastIndex((waiting) => waiting.dueTime <= dueTime) + 1;
+      this.#queue.splice(next, 0, { packet, dueTime });
     }
     this.#release();
   }
 
   #release(): void {
     const now = performance.now();
-    const later = this.#queue.findIndex(({ due }) => due > now);
+    const later = this.#queue.findIndex(({ dueTime }) => dueTime > now);
     const ready = this.#queue.splice(0, later < 0 ? this.#queue.length : later);
     for (const { packet } of ready) this.#deliver(packet);
     this.#cancelTimer?.();
     const [next] = this.#queue;
-    this.#cancelTimer = next && setTimer(next.due - now, () => this.#release());
+    this.#cancelTimer = next && setTimer(next.dueTime - now, () => this.#release());
   }
 }

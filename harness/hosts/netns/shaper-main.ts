@@ -22,7 +22,7 @@ const { ready } = serveHost<ShaperCalls>({
   shape(links, shape) {
     for (const { from, to } of links) linkOf(from, to).shape(shape);
   },
-  mangled: (links) => links.map(({ from, to }) => linkOf(from, to).mangled),
+  mangled: (links) => links.map(({ from, to }) => linkOf(from, to).mangledCount),
 });
 readPackets(Buffer.alloc(65_536));
 ready();

@@ -61,15 +61,15 @@ describe.runIf(canShape)('packets of a link', () => {
         address,
       ];
       const child = spawn(command, args, { stdio: ['pipe', 'pipe', 'inherit'] });
-      const arrived: Arrival[] = [];
+      const arrivals: Arrival[] = [];
       await new Promise((resolve) => {
         createInterface({ input: child.stdout }).on('line', (line) => {
           const arrival = JSON.parse(line) as Arrival;
-          if (arrival.length === 3) arrived.push(arrival);
+          if (arrival.length === 3) arrivals.push(arrival);
           else resolve(undefined);
         });
       });
-      programs.set(node, { tell: (line) => child.stdin.write(`${line}\n`), arrived });
+      programs.set(node, { tell: (line) => child.stdin.write(`${line}\n`), arrived: arrivals });
     }
     shaper = await Shaper.start(ADDRESSES, sandbox.commandPrefix);
   });
@@ -83,7 +83,7 @@ describe.runIf(canShape)('packets of a link', () => {
     isDone: (arrived: number, mangled: number) => boolean = (arrived) => arrived === count,
   ): Promise<readonly Arrival[]> {
     const [sender, { arrived }] = [programs.get(from)!, programs.get(to)!];
-    const mangled = async (): Promise<number> => (await shaper.mangled([{ from, to }]))[0]!;
+    const mangled = async (): Promise<number> => (await shaper.mangledCounts([{ from, to }]))[0]!;
     const before = await mangled();
     arrived.length = 0;
     await shaper.shape([{ from, to }], shape);
@@ -93,7 +93,7 @@ describe.runIf(canShape)('packets of a link', () => {
     await shaper.shape([{ from, to }], null);
     return [...arrived];
   }
-  const times = (arrivals: readonly Arrival[]) => arrivals.map(([, sent, came]) => came - sent);
+  const times = (arrivals: readonly Arrival[]) => arrivals.map(([, sent, arrivedAt]) => arrivedAt - sent);
   const numbers = (arrivals: readonly Arrival[]) => arrivals.map(([number]) => number);
   const inOrder = (count: number) => Array.from({ length: count }, (_, index) => index);
 
@@ -109,23 +109,33 @@ describe.runIf(canShape)('packets of a link', () => {
       expect(numbers(arrivals)).toEqual(inOrder(100));
       expect(Math.min(...times(arrivals))).toBeGreaterThanOrEqual(60);
       // The reverse link is not delayed: at least one of its packets takes less than the delay.
-      const back = await send({ from: link.to, to: link.from }, 100, null);
-      expect(Math.min(...times(back))).toBeLessThan(60);
+      const reverseResult = await send({ from: link.to, to: link.from }, 100, null);
+      expect(Math.min(...times(reverseResult))).toBeLessThan(60);
     },
   );
 
   const now = { delay: 0, jitter: 0 };
   test('packet loss drops packets and counts each one', async () => {
-    const arrivals = await send(links[0]!, 400, { ...now, loss: 0.3 }, (came, lost) => came + lost === 400);
+    const arrivals = await send(
+      links[0]!,
+      400,
+      { ...now, loss: 0.3 },
+      (arrivedCount, lost) => arrivedCount + lost === 400,
+    );
     expect(arrivals.length).toBeGreaterThan(220);
     expect(arrivals.length).toBeLessThan(340);
     expect(numbers(arrivals)).toEqual(numbers(arrivals).sort((a, b) => a - b));
   });
 
   test("packet duplication affects nodes' packets but not clients'", async () => {
-    const twice = await send(links[0]!, 200, { ...now, duplicate: 0.5 }, (came, more) => came === 200 + more);
-    expect(new Set(numbers(twice)).size).toBe(200);
-    expect(twice.length).toBeGreaterThan(250);
+    const duplicatedResult = await send(
+      links[0]!,
+      200,
+      { ...now, duplicate: 0.5 },
+      (arrivedCount, duplicateCount) => arrivedCount === 200 + duplicateCount,
+    );
+    expect(new Set(numbers(duplicatedResult)).size).toBe(200);
+    expect(duplicatedResult.length).toBeGreaterThan(250);
     expect(await send(links[1]!, 300, { ...now, duplicate: 0.5 })).toHaveLength(300);
   });
 
@@ -151,7 +161,7 @@ describe.runIf(canShape)('packets of a link', () => {
   });
 });
 
-test('missing requirements for shaping links are reported', async () => {
+test('the link shaper reports the requirements that the machine lacks', async () => {
   vi.stubEnv('PATH', '');
   onTestFinished(() => void vi.unstubAllEnvs());
   await expect(Shaper.start(ADDRESSES)).rejects.toThrow(
@@ -160,6 +170,6 @@ test('missing requirements for shaping links are reported', async () => {
 });
 
 test('the link shaping tests are skipped only on a machine that cannot shape links', async () => {
-  const { works, can } = await trySandbox();
-  expect(works && canShape).toBe(works && can.includes('links'));
+  const { isSupported, capabilities } = await trySandbox();
+  expect(isSupported && canShape).toBe(isSupported && capabilities.includes('links'));
 });

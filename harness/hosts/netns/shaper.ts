@@ -60,27 +60,27 @@ export class Shaper {
   private constructor(
     helper: HelperProcess<ShaperCalls>,
     addresses: EndpointAddresses,
-    within: readonly string[],
+    commandPrefix: readonly string[],
   ) {
     this.#helper = helper;
     this.#addresses = addresses;
-    this.#commandPrefix = within;
+    this.#commandPrefix = commandPrefix;
   }
 
-  /** Starts the shaper. `within` is prepended to every command that the shaper runs. */
-  static async start(addresses: EndpointAddresses, within: readonly string[] = []): Promise<Shaper> {
+  /** Starts the shaper. `commandPrefix` is prepended to every command that the shaper runs. */
+  static async start(addresses: EndpointAddresses, commandPrefix: readonly string[] = []): Promise<Shaper> {
     const main = fileURLToPath(builtModule(import.meta.url, 'shaper-main'));
     const program = [process.execPath, main, JSON.stringify(addresses)];
-    const command = [...within, 'perl', '-e', OPEN_DEVICE, ...program];
+    const command = [...commandPrefix, 'perl', '-e', OPEN_DEVICE, ...program];
     let helper: HelperProcess<ShaperCalls>;
     try {
       closeSync(openSync(TUN_DEVICE, 'r+')); // check here, because Perl's error message would not be shown
       helper = await HelperProcess.start<ShaperCalls>('the traffic shaper', command);
     } catch (error) {
-      const why = `\`delay\` and \`packet\` need ${TUN_DEVICE} and perl on this host: ${errorText(error)}`;
-      throw new Error(`${why}; host proxies supports \`delay\` without them`, { cause: error });
+      const reason = `\`delay\` and \`packet\` need ${TUN_DEVICE} and perl on this host: ${errorText(error)}`;
+      throw new Error(`${reason}; host proxies supports \`delay\` without them`, { cause: error });
     }
-    const shaper = new Shaper(helper, addresses, within);
+    const shaper = new Shaper(helper, addresses, commandPrefix);
     await shaper.#run(['sh', '-ec', ROUTING_SCRIPT]);
     return shaper;
   }
@@ -101,7 +101,7 @@ export class Shaper {
   }
 
   /** How many packets of each link were lost, doubled or held back so far. */
-  mangled(links: readonly Link[]): Promise<readonly number[]> {
+  mangledCounts(links: readonly Link[]): Promise<readonly number[]> {
     return this.#helper.call('mangled', links);
   }
 

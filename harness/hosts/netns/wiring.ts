@@ -29,9 +29,9 @@ export function namespaceFile(folder: string, node: NodeId): string {
 export async function connectNamespaces(
   run: AddressedNodes,
   folder: string,
-  tuning: TcpTuning,
+  tcpTuning: TcpTuning,
 ): Promise<void> {
-  const { routeOptions } = tuning;
+  const { routeOptions } = tcpTuning;
   const cables = run.nodes.map((node, index) => ({
     file: namespaceFile(folder, node),
     address: addressOf(node, run),
@@ -58,10 +58,10 @@ export async function connectNamespaces(
     `neighbor add ${BLACKHOLE_ADDRESS} lladdr ${hardwareAddress(2, 0)} dev to-1`,
     `route add ${BLACKHOLE_ADDRESS} dev to-1 src ${CLIENTS_ADDRESS}`,
   ];
-  await runSetup(['sh'], setupScript(tuning, router));
+  await runSetup(['sh'], setupScript(tcpTuning, router));
   await Promise.all(
     cables.map(({ file, address, near }) => {
-      const input = setupScript(tuning, [
+      const input = setupScript(tcpTuning, [
         `addr add ${address}/32 dev eth0`,
         'link set eth0 up',
         `neighbor add ${GATEWAY_ADDRESS} lladdr ${near} dev eth0`,

@@ -8,17 +8,17 @@ export interface FlippedBit {
 }
 
 /**
- * Flips the bit at fraction `where`, in [0, 1), of all files concatenated in name order. Returns undefined if there is
+ * Flips the bit at fraction `relativePosition`, in [0, 1), of all files concatenated in name order. Returns undefined if there is
  * no data.
  */
-export function flipBit(directory: string, where: number): FlippedBit | undefined {
+export function flipBit(directory: string, relativePosition: number): FlippedBit | undefined {
   const names = existsSync(directory) ? readdirSync(directory) : [];
   const files = names
     .filter((name) => !name.startsWith('.')) // skip temporary files of unfinished replaces
     .sort()
     .map((file) => ({ file, size: statSync(`${directory}/${file}`).size }));
   const total = files.reduce((sum, { size }) => sum + size, 0);
-  const bit = Math.floor(where * total * 8);
+  const bit = Math.floor(relativePosition * total * 8);
   let offset = Math.floor(bit / 8);
   for (const { file, size } of files) {
     if (offset < size) {

@@ -18,15 +18,15 @@ export class NodeLog {
   readonly #endOfTurn: EndOfTurn;
   readonly #now: () => number;
   readonly #flush = () => this.flush();
-  #pending = '';
+  #pendingText = '';
   #size: number;
 
   /** `now` is the clock for the log's timestamps, in ms since the Unix epoch. */
-  constructor(path: string, incarnation: number, turn: EndOfTurn, now = machineTime) {
+  constructor(path: string, incarnation: number, endOfTurn: EndOfTurn, now = machineTime) {
     this.#file = openSync(path, 'a');
     this.#size = fstatSync(this.#file).size;
     this.#incarnation = incarnation;
-    this.#endOfTurn = turn;
+    this.#endOfTurn = endOfTurn;
     this.#now = now;
   }
 
@@ -36,13 +36,13 @@ export class NodeLog {
     let line = escapeControls(JSON.stringify({ time, incarnation: this.#incarnation, event, data }));
     this.#size += line.length;
     if (this.#size > MAX_LOG_BYTES) line = JSON.stringify({ time, event: 'log-full' });
-    if (this.#pending === '') this.#endOfTurn.add(this.#flush);
-    this.#pending += `${line}\n`;
+    if (this.#pendingText === '') this.#endOfTurn.add(this.#flush);
+    this.#pendingText += `${line}\n`;
   }
 
   flush(): void {
-    const text = this.#pending;
-    this.#pending = '';
+    const text = this.#pendingText;
+    this.#pendingText = '';
     if (text === '') return;
     try {
       writeSync(this.#file, text);

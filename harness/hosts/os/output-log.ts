@@ -16,7 +16,7 @@ const CHUNK_BYTES = 32 * 1024;
 /** The pause between two chunks while behind, in ms. */
 const PAUSE_MS = 20;
 /** With more unread bytes than this, all but the last chunk are skipped. */
-const MAX_BACKLOG = 8 * 1024 * 1024;
+const MAX_BACKLOG_BYTES = 8 * 1024 * 1024;
 /** `read` blocks the event loop, so it reads at most this many bytes, from the end of the file. */
 const MAX_READ_BYTES = 1024 * 1024;
 /** The maximum length of a line in `node.log`. Longer lines are complete only in `output.log`. */
@@ -36,13 +36,13 @@ interface OutputLogOptions {
 }
 
 /** `isCut` is true if the line is too long, or if the program ended before finishing it. */
-export type OnLine = (line: string, isCut?: boolean) => void;
+export type LineListener = (line: string, isCut?: boolean) => void;
 
 export class OutputLog {
   readonly #file: string;
   readonly #fd: number;
   readonly #log: NodeLog;
-  readonly #onLine: OnLine;
+  readonly #onLine: LineListener;
   readonly #buffer = Buffer.allocUnsafe(CHUNK_BYTES);
   readonly #decoder = new TextDecoder();
   readonly #recentLines: string[] = [];
@@ -52,10 +52,10 @@ export class OutputLog {
   /** Whether the next bytes are the rest of a line whose start was skipped. */
   #isMidLine = false;
   #offset: number;
-  #closed = false;
+  #isClosed = false;
 
   /** Starts to follow `file`, which must exist. */
-  constructor(file: string, { from, log, incarnation, now }: OutputLogOptions, onLine: OnLine) {
+  constructor(file: string, { from, log, incarnation, now }: OutputLogOptions, onLine: LineListener) {
     this.#file = file;
     this.#fd = openSync(file, 'r');
     this.#offset = from;
@@ -76,16 +76,16 @@ export class OutputLog {
 
   /** Reads the output that exists now, but not what the program adds meanwhile. */
   read(): void {
-    if (!this.#closed) this.#readTail(MAX_READ_BYTES);
+    if (!this.#isClosed) this.#readTail(MAX_READ_BYTES);
   }
 
   /** Call after the program has ended. */
   close(): void {
-    if (this.#closed) return;
+    if (this.#isClosed) return;
     this.read();
     if (this.#partialLine !== '') this.#splitLines('\n', true);
     this.#limitFile();
-    this.#closed = true;
+    this.#isClosed = true;
     clearTimeout(this.#timer);
     this.#watcher?.close();
     this.#log.close();
@@ -94,7 +94,7 @@ export class OutputLog {
 
   /** Waits for change events when up to date, and polls while behind, when such events would flood the event loop. */
   #followFile(): void {
-    if (this.#closed) return;
+    if (this.#isClosed) return;
     this.#watcher ??= watch(this.#file, () => this.#followFile());
     const isBehind = this.#readChunk() === CHUNK_BYTES;
     this.#limitFile();
@@ -102,7 +102,7 @@ export class OutputLog {
     this.#watcher.close();
     this.#watcher = undefined;
     const { size } = fstatSync(this.#fd);
-    if (size - this.#offset > MAX_BACKLOG) this.#skipTo(size - CHUNK_BYTES);
+    if (size - this.#offset > MAX_BACKLOG_BYTES) this.#skipTo(size - CHUNK_BYTES);
     this.#timer = setTimeout(() => this.#followFile(), PAUSE_MS);
   }
 

@@ -2,7 +2,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { stateOf, threadStates } from './process-table.ts';
 
-const SIGNAL_TIMEOUT = 5_000;
+const SIGNAL_TIMEOUT_MS = 5_000;
 
 export class ProcessGroup {
   readonly #leader: number;
@@ -13,7 +13,7 @@ export class ProcessGroup {
   }
 
   /** Call in the same turn as the leader's exit event. After that, its PID may be reused. */
-  ended(): void {
+  markEnded(): void {
     this.#hasEnded = true;
   }
 
@@ -52,13 +52,14 @@ export class ProcessGroup {
     }
   }
 
-  async #waitUntil(aim: string, reached: (states: readonly string[]) => boolean): Promise<void> {
-    const deadline = performance.now() + SIGNAL_TIMEOUT;
+  async #waitUntil(goal: string, reached: (states: readonly string[]) => boolean): Promise<void> {
+    const deadline = performance.now() + SIGNAL_TIMEOUT_MS;
     for (;;) {
       const states = await threadStates(this.#leader);
-      if (this.#hasEnded || states.length === 0) throw new Error(`the process ended before it could ${aim}`);
+      if (this.#hasEnded || states.length === 0) throw new Error(`the process ended before it could ${goal}`);
       if (reached(states)) return;
-      if (performance.now() > deadline) throw new Error(`the process did not ${aim} in ${SIGNAL_TIMEOUT} ms`);
+      if (performance.now() > deadline)
+        throw new Error(`the process did not ${goal} in ${SIGNAL_TIMEOUT_MS} ms`);
       await sleep(1);
     }
   }

@@ -28,13 +28,13 @@ export async function threadStates(pid: number): Promise<readonly string[]> {
 }
 
 /** Returns all processes, or an empty map if there is no `/proc`. */
-export function processTable(): ReadonlyMap<number, { readonly parent: number; readonly started: string }> {
-  const table = new Map<number, { readonly parent: number; readonly started: string }>();
+export function processTable(): ReadonlyMap<number, { readonly parent: number; readonly startTime: string }> {
+  const table = new Map<number, { readonly parent: number; readonly startTime: string }>();
   if (process.platform !== 'linux') return table;
   for (const name of readdirSync('/proc')) {
     const fields = /^\d+$/.test(name) ? statFields(`/proc/${name}/stat`) : undefined;
     if (fields !== undefined)
-      table.set(Number(name), { parent: Number(fields[1]), started: fields[19] ?? '' });
+      table.set(Number(name), { parent: Number(fields[1]), startTime: fields[19] ?? '' });
   }
   return table;
 }

@@ -17,23 +17,23 @@ export class ProcessTree {
   }
 
   /** Returns the PIDs of the current members, including zombies. */
-  list(known: readonly number[] = []): readonly number[] {
+  list(knownPids: readonly number[] = []): readonly number[] {
     const table = processTable();
     for (const [pid, started] of this.#members) {
-      if (table.get(pid)?.started !== started) this.#members.delete(pid);
+      if (table.get(pid)?.startTime !== started) this.#members.delete(pid);
     }
     const isMarked = (pid: number): boolean =>
       this.#environmentMark !== undefined &&
       !this.#members.has(pid) &&
       environmentOf(pid).includes(this.#environmentMark);
-    const found = [...this.#members.keys(), ...known, ...[...table.keys()].filter(isMarked)];
+    const found = [...this.#members.keys(), ...knownPids, ...[...table.keys()].filter(isMarked)];
     const children = new Map<number, number[]>();
     for (const [pid, { parent }] of table) children.set(parent, [...(children.get(parent) ?? []), pid]);
     this.#members.clear();
     for (const pid of found) {
       const entry = table.get(pid);
       if (entry === undefined || this.#members.has(pid)) continue;
-      this.#members.set(pid, entry.started);
+      this.#members.set(pid, entry.startTime);
       found.push(...(children.get(pid) ?? []));
     }
     return [...this.#members.keys()];

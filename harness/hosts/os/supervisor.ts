@@ -26,7 +26,7 @@ export class Supervisor {
   }
 
   /** Resolves when the supervisor is ready. Rejects if it fails to start. */
-  async ready(): Promise<void> {
+  async waitUntilReady(): Promise<void> {
     const started = this.#process;
     await new Promise<void>((resolve, reject) => {
       started.stdout.once('data', () => resolve());

@@ -2,20 +2,20 @@ import { expect, test } from 'vitest';
 import { setTimer } from './timer.ts';
 
 test('a timer with a fractional delay never fires early', async () => {
-  const early: number[] = [];
+  const earlyFirings: number[] = [];
   const waits = Array.from({ length: 400 }, (_, i) => {
     const delay = i * 0.37;
     const start = performance.now();
     return new Promise<void>((resolve) => {
       setTimer(delay, () => {
         const waited = performance.now() - start;
-        if (waited < delay) early.push(waited - delay);
+        if (waited < delay) earlyFirings.push(waited - delay);
         resolve();
       });
     });
   });
   await Promise.all(waits);
-  expect(early).toEqual([]);
+  expect(earlyFirings).toEqual([]);
 });
 
 test('a cancelled timer does not fire, even if it had been rearmed', async () => {

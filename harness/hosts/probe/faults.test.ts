@@ -61,12 +61,12 @@ describe('every fault', { tags: ['deep'] }, () => {
 });
 
 /** An upgrade needs two releases of a program, and a hold needs a compiled one; their own tests provide them. */
-const TESTED_ELSEWHERE: readonly string[] = ['upgrade', 'hold'];
+const FAULTS_TESTED_ELSEWHERE: readonly string[] = ['upgrade', 'hold'];
 
 test.each(PROBED_HOSTS)(
   'the table of expected fault effects has a row for every fault of host %s',
   (host) => {
-    const expected = hosts[host].faults.filter((fault) => !TESTED_ELSEWHERE.includes(fault));
+    const expected = hosts[host].faults.filter((fault) => !FAULTS_TESTED_ELSEWHERE.includes(fault));
     expect(new Set(rowsOf(host).map(({ entry }) => entry.fault))).toEqual(new Set(expected));
   },
 );

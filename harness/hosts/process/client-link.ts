@@ -20,7 +20,7 @@ const MAX_QUEUED_BYTES = 2 * MAX_FRAME_BYTES;
 
 interface PendingRequest {
   readonly payload: Payload;
-  readonly done: (answer: Answer) => void;
+  readonly onAnswer: (answer: Answer) => void;
   readonly cancelTimeout: () => void;
 }
 
@@ -37,37 +37,37 @@ export class ClientLink {
   readonly #flush = () => this.#write();
   #socket: Socket | undefined;
   #isHandshakeComplete = false;
-  #closed = false;
+  #isClosed = false;
   #requests = 0;
 
-  constructor(address: Address, secret: string, turn: EndOfTurn) {
+  constructor(address: Address, secret: string, endOfTurn: EndOfTurn) {
     this.#secret = secret;
     this.#address = address;
-    this.#endOfTurn = turn;
+    this.#endOfTurn = endOfTurn;
   }
 
   /** `process` is the logical client's process number in the history. */
-  request(process: number, body: Message, timeout: number, done: (answer: Answer) => void): void {
+  request(process: number, body: Message, timeout: number, onAnswer: (answer: Answer) => void): void {
     const id = wire.requestId(++this.#requests, process);
     const payload = wire.requestFrame(id, body);
-    if (this.#closed || !fitsFrame(payload) || (this.#socket?.writableLength ?? 0) > MAX_QUEUED_BYTES) {
-      setImmediate(() => done({ kind: 'not-sent' }));
+    if (this.#isClosed || !fitsFrame(payload) || (this.#socket?.writableLength ?? 0) > MAX_QUEUED_BYTES) {
+      setImmediate(() => onAnswer({ kind: 'not-sent' }));
       return;
     }
     const cancelTimeout = setTimer(timeout, () => this.#onTimeout(id));
-    this.#unsentRequests.set(id, { payload, done, cancelTimeout });
+    this.#unsentRequests.set(id, { payload, onAnswer, cancelTimeout });
     this.#endOfTurn.add(this.#flush);
   }
 
   close(): void {
-    this.#closed = true;
+    this.#isClosed = true;
     this.#backoff.cancel();
     this.#socket?.destroy();
     if (this.#socket === undefined) setImmediate(() => this.#onConnectionLost());
   }
 
   #write(): void {
-    if (this.#unsentRequests.size === 0 || this.#closed) return;
+    if (this.#unsentRequests.size === 0 || this.#isClosed) return;
     if (this.#socket === undefined) this.#backoff.attempt(() => this.#openConnection());
     if (this.#socket === undefined || !this.#isHandshakeComplete || this.#socket.destroyed) return;
     for (const [id, pending] of this.#unsentRequests) {
@@ -75,7 +75,7 @@ export class ClientLink {
       this.#sentRequests.set(id, pending);
     }
     this.#unsentRequests.clear();
-    writeAll(this.#socket, this.#writer.take());
+    writeAll(this.#socket, this.#writer.takePieces());
   }
 
   #openConnection(): void {
@@ -84,7 +84,7 @@ export class ClientLink {
     this.#socket = socket;
     socket.on('connect', () => {
       this.#writer.push(wire.helloFrame(CLIENTS, this.#secret));
-      writeAll(socket, this.#writer.take());
+      writeAll(socket, this.#writer.takePieces());
     });
     socket.on('data', (chunk) => {
       try {
@@ -143,5 +143,5 @@ export class ClientLink {
 
 function completeRequest(pending: PendingRequest, answer: Answer): void {
   pending.cancelTimeout();
-  pending.done(answer);
+  pending.onAnswer(answer);
 }

@@ -12,10 +12,10 @@ export class Clients {
 
   /** `addresses` maps each node to the address that clients connect to. */
   constructor(addresses: { readonly [node: NodeId]: Address }, secret: string) {
-    const turn = new EndOfTurn();
+    const endOfTurn = new EndOfTurn();
     this.#nodes = Object.keys(addresses).sort();
     this.#links = new Map(
-      Object.entries(addresses).map(([node, address]) => [node, new ClientLink(address, secret, turn)]),
+      Object.entries(addresses).map(([node, address]) => [node, new ClientLink(address, secret, endOfTurn)]),
     );
   }
 

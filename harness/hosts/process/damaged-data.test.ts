@@ -22,10 +22,10 @@ function logOf(node: string): string {
 
 test('a node discards an incomplete last record of its log and keeps serving', async () => {
   await cluster.write(WRITE_COUNT);
-  await cluster.replicated(WRITE_COUNT);
+  await cluster.waitForReplication(WRITE_COUNT);
   await cluster.host.crash('n1');
   const log = logOf('n1');
-  const whole = statSync(log).size;
+  const originalSize = statSync(log).size;
   // Append a torn record: the first 11 of the 12 bytes of a record header.
   appendFileSync(log, readFileSync(log).subarray(0, 11));
   await cluster.host.restart('n1');
@@ -35,13 +35,13 @@ test('a node discards an incomplete last record of its log and keeps serving', a
     .toMatch(/incomplete end/);
   await cluster.write(WRITE_COUNT);
   await expect.poll(async () => (await cluster.host.status('n1'))?.commit).toBeGreaterThanOrEqual(40);
-  expect(statSync(log).size).toBeGreaterThan(whole - 1);
+  expect(statSync(log).size).toBeGreaterThan(originalSize - 1);
   expect(cluster.events).toEqual([]);
 });
 
 test('a node with a flipped bit in its log halts with the file and offset, and the others keep serving', async () => {
   await cluster.write(WRITE_COUNT);
-  await cluster.replicated(WRITE_COUNT);
+  await cluster.waitForReplication(WRITE_COUNT);
   await cluster.host.crash('n1');
   const log = logOf('n1');
   const bytes = readFileSync(log);

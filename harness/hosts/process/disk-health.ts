@@ -36,20 +36,20 @@ export class DiskHealth {
   }
 
   /** Sets the disk fault. Delayed syncs continue at once if the disk is no longer slow. */
-  setFault(trouble: DiskFault | null): void {
-    this.#fault = trouble;
-    if (trouble?.kind === 'slow') return;
+  setFault(diskFault: DiskFault | null): void {
+    this.#fault = diskFault;
+    if (diskFault?.kind === 'slow') return;
     for (const wake of this.#delayWaiters) wake();
   }
 
   /** Resolves when a batch may be done; throws `InjectedDiskError` when it fails. */
   async admitBatch(batch: WriteBatch): Promise<void> {
-    const trouble = this.#fault;
-    const refusal = refusalError(trouble, batch);
-    const slowed = refusal === undefined && trouble?.kind === 'slow' ? batch.syncs : 0;
+    const diskFault = this.#fault;
+    const refusal = refusalError(diskFault, batch);
+    const slowed = refusal === undefined && diskFault?.kind === 'slow' ? batch.syncs : 0;
     this.#addToCounters(batch.syncs, slowed, refusal === undefined ? 0 : batch.syncs);
     if (refusal !== undefined) throw new InjectedDiskError(refusal);
-    if (trouble?.kind === 'slow' && slowed > 0) await this.#waitOutDelay(trouble.delay);
+    if (diskFault?.kind === 'slow' && slowed > 0) await this.#waitOutDelay(diskFault.delay);
   }
 
   /** Counts syncs and replaces that failed because they were queued behind a refused batch. */
@@ -81,8 +81,8 @@ export class DiskHealth {
 }
 
 /** Returns the error for a refused batch, worded like the operating system's, or undefined. */
-function refusalError(trouble: DiskFault | null, { syncs, addsBytes }: WriteBatch): string | undefined {
-  if (trouble?.kind === 'fail' && (syncs > 0 || addsBytes)) return 'EIO: i/o error, fsync';
-  if (trouble?.kind === 'full' && addsBytes) return 'ENOSPC: no space left on device, write';
+function refusalError(diskFault: DiskFault | null, { syncs, addsBytes }: WriteBatch): string | undefined {
+  if (diskFault?.kind === 'fail' && (syncs > 0 || addsBytes)) return 'EIO: i/o error, fsync';
+  if (diskFault?.kind === 'full' && addsBytes) return 'ENOSPC: no space left on device, write';
   return undefined;
 }

@@ -34,16 +34,16 @@ async function syncOtherFile(disk: FileDisk, done: (token: DiskToken) => Promise
 
 /** Opens a disk in `directory` whose completions can be awaited. */
 function openDisk() {
-  const completed: DiskCompletion[] = [];
+  const completions: DiskCompletion[] = [];
   const waiting = new Map<DiskToken, (completion: DiskCompletion) => void>();
   const health = new DiskHealth(() => undefined);
   const disk = new FileDisk(directory, new EndOfTurn(), health, (completion) => {
-    completed.push(completion);
+    completions.push(completion);
     waiting.get(completion.token)?.(completion);
   });
   const done = (token: DiskToken) =>
     new Promise<DiskCompletion>((resolve) => {
-      const completion = completed.find((each) => each.token === token);
+      const completion = completions.find((candidate) => candidate.token === token);
       if (completion !== undefined) resolve(completion);
       else waiting.set(token, resolve);
     });
@@ -51,7 +51,7 @@ function openDisk() {
     const content = disk.read(file);
     return content === undefined ? undefined : new TextDecoder().decode(content);
   };
-  return { disk, health, completed, done, text };
+  return { disk, health, completed: completions, done, text };
 }
 
 describe('append and sync', () => {
@@ -106,7 +106,7 @@ describe('append and sync', () => {
     expect(readdirSync(directory)).toEqual([]);
   });
 
-  test('long and short writes keep their order, however they are batched', async () => {
+  test('long and short writes to a disk keep their order, however they are batched', async () => {
     const { disk, done } = openDisk();
     const pieces = [3, 70_000, 5, 7, 16_384, 16_383, 200_000, 300_000, 0, 1].map((length, at) =>
       Buffer.alloc(length, `${at}`),
@@ -185,8 +185,8 @@ describe('errors', () => {
       });
       expect([readFromDisk('meta'), text('meta')]).toEqual(['old', 'old']);
       expect(readdirSync(directory)).toEqual(['meta']);
-      const again = disk.replace('meta', bytesOf('new'));
-      expect(await done(again)).toEqual({ token: again });
+      const replaceToken = disk.replace('meta', bytesOf('new'));
+      expect(await done(replaceToken)).toEqual({ token: replaceToken });
       expect(readFromDisk('meta')).toBe('new');
     },
   );
@@ -196,9 +196,9 @@ describe('errors', () => {
     mkdirSync(join(directory, 'log'));
     disk.append('log', bytesOf('x'));
     disk.append('other', bytesOf('y'));
-    const [bad, good] = [disk.sync('log'), disk.sync('other')];
-    expect(await done(bad)).toMatchObject({ error: expect.stringContaining('EISDIR') });
-    expect(await done(good)).toEqual({ token: good });
+    const [failingSync, workingSync] = [disk.sync('log'), disk.sync('other')];
+    expect(await done(failingSync)).toMatchObject({ error: expect.stringContaining('EISDIR') });
+    expect(await done(workingSync)).toEqual({ token: workingSync });
   });
 
   test.each(['', '.', '..', '.hidden', 'a/b', '../x', 'a\0b', 'a b', 'x'.repeat(101)])(
@@ -294,7 +294,7 @@ describe('disk faults', () => {
     disk.append('log', bytesOf('b'));
     const token = disk.sync('log');
     await elsewhereIsWell();
-    expect(completed.map((each) => each.token)).not.toContain(token);
+    expect(completed.map((completion) => completion.token)).not.toContain(token);
     health.setFault(null);
     expect(await done(token)).toEqual({ token });
     expect(health.counters).toEqual({ syncs: 2, slowed: 2, failed: 0 });
@@ -310,11 +310,11 @@ describe('disk faults', () => {
     const { disk, health, done } = openDisk();
     await done(disk.replace('meta', bytesOf('old')));
     health.setFault({ kind: 'slow', delay: 3_600_000 });
-    const late = disk.replace('meta', bytesOf('new'));
+    const replaceToken = disk.replace('meta', bytesOf('new'));
     await new Promise(setImmediate);
     expect(openDisk().text('meta')).toBe('old');
     health.setFault(null);
-    await done(late); // wait for the sync, or it would write into a folder that is being removed
+    await done(replaceToken); // wait for the sync, or it would write into a folder that is being removed
   });
 });
 
@@ -328,10 +328,10 @@ describe('a flipped bit', () => {
 
   test("a bit flip changes one bit at the given offset into the node's files in name order, excluding harness files", () => {
     const all = { a: 'aaaa', b: '', c: 'c'.repeat(12), '.a.new': 'x'.repeat(100) };
-    for (const where of [0, 0.2, 0.25, 0.6, 1 - 2 ** -30]) {
+    for (const relativePosition of [0, 0.2, 0.25, 0.6, 1 - 2 ** -30]) {
       for (const [name, content] of Object.entries(all)) writeFileSync(join(directory, name), content);
-      const place = flipBit(directory, where)!;
-      const byte = Math.floor(where * 16);
+      const place = flipBit(directory, relativePosition)!;
+      const byte = Math.floor(relativePosition * 16);
       expect(place).toEqual(byte < 4 ? { file: 'a', offset: byte } : { file: 'c', offset: byte - 4 });
       for (const [name, content] of Object.entries(all)) {
         const now = readFileSync(join(directory, name));
@@ -347,7 +347,7 @@ describe('a flipped bit', () => {
   });
 });
 
-describe('against a model', () => {
+describe('the disk compared with a reference model', () => {
   type Step =
     | ['append', string]
     | ['truncate', number]

@@ -19,12 +19,12 @@ export class FileDisk implements Disk {
   /** Opens the files left by an earlier process and deletes its unfinished temporary files. */
   constructor(
     directory: string,
-    turn: EndOfTurn,
+    endOfTurn: EndOfTurn,
     health: DiskHealth,
     complete: (completion: DiskCompletion) => void,
   ) {
     this.#directory = directory;
-    this.#endOfTurn = turn;
+    this.#endOfTurn = endOfTurn;
     this.#diskHealth = health;
     this.#onCompletion = complete;
     mkdirSync(directory, { recursive: true });

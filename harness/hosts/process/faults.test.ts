@@ -35,7 +35,7 @@ describe('clocks', () => {
   });
 
   test('a clock drift grows with elapsed time, also across a restart', async () => {
-    const asked = performance.now();
+    const startTime = performance.now();
     await cluster.host.skew!('n1', { offset: 0, rate: 1.5 });
     const begin = performance.now();
     await cluster.host.crash('n1');
@@ -44,7 +44,7 @@ describe('clocks', () => {
     const error = (await cluster.host.clockError!('n1'))!;
     const after = performance.now();
     expect(error).toBeGreaterThanOrEqual((before - begin) * 0.5 - CLOCK_TOLERANCE_MS);
-    expect(error).toBeLessThanOrEqual((after - asked) * 0.5 + CLOCK_TOLERANCE_MS);
+    expect(error).toBeLessThanOrEqual((after - startTime) * 0.5 + CLOCK_TOLERANCE_MS);
   });
 
   test('a clock fault on a paused node applies when it resumes', async () => {
@@ -132,7 +132,7 @@ test('a request to a starting node is answered once it has started', async () =>
 describe('a flipped bit', () => {
   test('a flipped bit in the middle of the log halts the node, and the others keep serving', async () => {
     await cluster.write(20);
-    await cluster.replicated(20);
+    await cluster.waitForReplication(20);
     const node = await findFollower();
     await expect(cluster.host.flip!(node, 0.5)).rejects.toThrow(`${node} is up`);
     await cluster.host.crash(node);

@@ -80,7 +80,7 @@ describe('a healthy system', () => {
     expect(host.nodes.map((node) => host.state(node))).toEqual(['up', 'up', 'up']);
   });
 
-  test('concurrent requests each get their own response', { tags: ['deep'] }, async () => {
+  test('concurrent requests to a node each get their own response', { tags: ['deep'] }, async () => {
     await startHost();
     const bodies = Array.from({ length: 3000 }, (_, i) => `${i}-${'x'.repeat(i % 50)}`);
     const answers = await Promise.all(
@@ -233,12 +233,12 @@ describe('pause and resume', { tags: ['deep'] }, () => {
     await host.pause('n1');
     expect(host.state('n1')).toBe('paused');
     expect(await host.status('n1')).toBeUndefined();
-    const late = sendRequest('n1', ['echo', 'late']);
+    const lateRequest = sendRequest('n1', ['echo', 'late']);
     expect(await sendRequest('n1', ['echo', 2], 50)).toEqual({ kind: 'no-answer', why: 'timeout' });
     expect(await sendRequest('n2', ['echo', 3])).toEqual(replyWith(3));
     await host.resume('n1');
     expect(host.state('n1')).toBe('up');
-    expect(await late).toEqual(replyWith('late'));
+    expect(await lateRequest).toEqual(replyWith('late'));
     expect(await host.status('n1', REQUEST_TIMEOUT_MS)).toMatchObject({ role: 'counter' });
   });
 
@@ -282,7 +282,7 @@ describe('links', { tags: ['deep'] }, () => {
     await sendRequest('n1', ['relay', 'n2', 1]);
     await host.cut([link], 'stall');
     const before = await host.counters([link]);
-    const late = sendRequest('n1', ['relay', 'n2', 'late']);
+    const lateRequest = sendRequest('n1', ['relay', 'n2', 'late']);
     expect(
       await sendRequest('n2', ['relay', 'n1', 'answers, but the answer goes n1 → n2'], 100),
     ).toMatchObject({
@@ -293,7 +293,7 @@ describe('links', { tags: ['deep'] }, () => {
     expect(during[0]!.delivered).toBe(before[0]!.delivered);
     expect(during[0]!.offered).toBeGreaterThan(before[0]!.offered);
     await host.heal([link]);
-    expect(await late).toEqual(replyWith('late'));
+    expect(await lateRequest).toEqual(replyWith('late'));
   });
 
   test('clients that are cut off from a node get no outcome until the heal', async () => {
@@ -309,10 +309,10 @@ describe('links', { tags: ['deep'] }, () => {
   test('if only responses are cut off, a request takes effect although its client gets no answer', async () => {
     await startHost();
     await sendRequest('n1', ['echo', 1]);
-    const back = { from: 'n1', to: CLIENTS };
-    await host.cut([back], 'discard');
+    const replyLink = { from: 'n1', to: CLIENTS };
+    await host.cut([replyLink], 'discard');
     expect(await sendRequest('n1', ['increment'], 100)).toEqual({ kind: 'no-answer', why: 'timeout' });
-    await host.heal([back]);
+    await host.heal([replyLink]);
     expect(await sendRequest('n1', ['increment'])).toEqual(replyWith(2));
   });
 
@@ -373,7 +373,7 @@ describe('links', { tags: ['deep'] }, () => {
     },
   );
 
-  test('discarded messages are lost, and the peer gets later ones', async () => {
+  test('a link that is cut in discard mode loses messages, and the peer receives later ones', async () => {
     await startHost();
     await sendRequest('n1', ['relay', 'n2', 1]);
     await host.cut([link], 'discard');
@@ -437,15 +437,15 @@ describe('marks', { tags: ['deep'] }, () => {
     const signal = new AbortController().signal;
     await sendRequest('n1', ['mark', 'elected']);
     const next = host.reached('elected', signal);
-    const also = host.reached('elected', signal);
+    const secondWait = host.reached('elected', signal);
     const other = new AbortController();
-    const never = host.reached('something else', other.signal);
+    const unreachedWait = host.reached('something else', other.signal);
     await host.status('n2', REQUEST_TIMEOUT_MS); // the node now watches the mark, so the next request cannot race with the watch
     await sendRequest('n2', ['mark', 'elected']);
     expect(await next).toBe('n2');
-    expect(await also).toBe('n2');
+    expect(await secondWait).toBe('n2');
     other.abort();
-    expect(await never).toBeUndefined();
+    expect(await unreachedWait).toBeUndefined();
     expect(await host.reached('elected', other.signal)).toBeUndefined();
   });
 
@@ -470,7 +470,7 @@ describe.runIf(process.platform === 'linux')("invalid data at a node's port", { 
   const frames = (...payloads: readonly Payload[]) => {
     const writer = new FrameWriter();
     for (const payload of payloads) writer.push(payload);
-    return Buffer.concat(writer.take());
+    return Buffer.concat(writer.takePieces());
   };
 
   /** Returns the run's secret from the node's environment, and asserts that the command line does not contain it. */
@@ -543,22 +543,28 @@ describe.runIf(process.platform === 'linux')("invalid data at a node's port", { 
 });
 
 describe('start and stop', () => {
-  test('a failed start reports the reason and leaves nothing running', { tags: ['deep'] }, async () => {
-    await startHost({ nodes: ['n1'] }); // start a host, so that the cleanup after the test has one to stop
-    await host.stop();
-    await expect(startHost({ system: 'no-such-system' })).rejects.toThrow('no system named "no-such-system"');
-    await expect(startHost({ system: join(directory, 'missing.js') })).rejects.toThrow('missing.js');
-    const broken = join(directory, 'broken.mjs');
-    writeFileSync(broken, 'export const nothing = 1;');
-    await expect(startHost({ system: broken })).rejects.toThrow('does not export `system`');
-    writeFileSync(
-      broken,
-      'export const system = { options: {}, createNode() { throw new Error("no node") } };',
-    );
-    await expect(startHost({ system: broken })).rejects.toThrow('no node');
-    expect(process.listeners('exit').filter((listener) => listener.name === '#onExit')).toEqual([]);
-    expect([1, 2, 3].map((n) => pidOf(`n${n}`))).toEqual([NaN, NaN, NaN]);
-  });
+  test(
+    'a host that fails to start reports the reason and leaves nothing running',
+    { tags: ['deep'] },
+    async () => {
+      await startHost({ nodes: ['n1'] }); // start a host, so that the cleanup after the test has one to stop
+      await host.stop();
+      await expect(startHost({ system: 'no-such-system' })).rejects.toThrow(
+        'no system named "no-such-system"',
+      );
+      await expect(startHost({ system: join(directory, 'missing.js') })).rejects.toThrow('missing.js');
+      const broken = join(directory, 'broken.mjs');
+      writeFileSync(broken, 'export const nothing = 1;');
+      await expect(startHost({ system: broken })).rejects.toThrow('does not export `system`');
+      writeFileSync(
+        broken,
+        'export const system = { options: {}, createNode() { throw new Error("no node") } };',
+      );
+      await expect(startHost({ system: broken })).rejects.toThrow('no node');
+      expect(process.listeners('exit').filter((listener) => listener.name === '#onExit')).toEqual([]);
+      expect([1, 2, 3].map((n) => pidOf(`n${n}`))).toEqual([NaN, NaN, NaN]);
+    },
+  );
 
   test('stopping the host ends paused nodes and pending requests, and is idempotent', async () => {
     await startHost();

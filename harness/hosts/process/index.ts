@@ -98,7 +98,7 @@ class ProcessHost implements Host {
     }
     // Watch marks before any node starts, so that none is missed.
     for (const mark of options.marks ?? []) {
-      void this.#marks.next(mark, this.#stopController.signal).then((node) => {
+      void this.#marks.waitForMark(mark, this.#stopController.signal).then((node) => {
         if (node !== undefined) options.onMark?.(mark, node);
       });
     }
@@ -110,8 +110,8 @@ class ProcessHost implements Host {
     const launched = nodes.map(async (node) => ({ node, address: await node.launchProcess() }));
     const [listening] = await Promise.all([
       Promise.all(launched),
-      this.#proxy.ready(),
-      this.#supervisor.ready(),
+      this.#proxy.waitUntilReady(),
+      this.#supervisor.waitUntilReady(),
     ]);
     this.#clients = new Clients(this.#proxy.entrances(CLIENTS), this.#secret);
     await Promise.all(listening.map(({ node, address }) => node.startNode(address)));
@@ -174,16 +174,16 @@ class ProcessHost implements Host {
     return (await this.#node(node).fetchReport(REPORT_TIMEOUT_MS))?.clockError;
   }
 
-  async trouble(node: NodeId, trouble: DiskFault | null): Promise<void> {
-    await this.#node(node).setDiskFault(trouble);
+  async trouble(node: NodeId, diskFault: DiskFault | null): Promise<void> {
+    await this.#node(node).setDiskFault(diskFault);
   }
 
   async diskCounters(node: NodeId): Promise<DiskCounters> {
     return await this.#node(node).diskCounters(REPORT_TIMEOUT_MS);
   }
 
-  async flip(node: NodeId, where: number): Promise<FlippedBit | undefined> {
-    return await this.#node(node).flipBit(where);
+  async flip(node: NodeId, relativePosition: number): Promise<FlippedBit | undefined> {
+    return await this.#node(node).flipBit(relativePosition);
   }
 
   async act(node: NodeId, name: string): Promise<Json> {
@@ -191,7 +191,7 @@ class ProcessHost implements Host {
   }
 
   reached(mark: string, signal: AbortSignal): Promise<NodeId | undefined> {
-    return this.#marks.next(mark, signal);
+    return this.#marks.waitForMark(mark, signal);
   }
 
   stop(): Promise<void> {

@@ -101,9 +101,9 @@ export class ManagedNode {
     });
   }
 
-  setDiskFault(trouble: DiskFault | null): Promise<void> {
+  setDiskFault(diskFault: DiskFault | null): Promise<void> {
     return this.#lifecycle.enqueueChange(() => {
-      this.#conditions = { ...this.#conditions, trouble };
+      this.#conditions = { ...this.#conditions, trouble: diskFault };
       return this.#applyConditions();
     });
   }
@@ -114,11 +114,11 @@ export class ManagedNode {
     return sum(this.#previousDiskCounters, this.#currentDiskCounters);
   }
 
-  flipBit(where: number): Promise<FlippedBit | undefined> {
+  flipBit(relativePosition: number): Promise<FlippedBit | undefined> {
     return this.#lifecycle.enqueueChange(async () => {
       if (this.#lifecycle.process !== undefined)
         throw new Error(`${this.id} is ${this.state}, so its disk is in use`);
-      return flipBit(`${this.#options.config.directory}/data`, where);
+      return flipBit(`${this.#options.config.directory}/data`, relativePosition);
     });
   }
 
@@ -142,9 +142,9 @@ export class ManagedNode {
     return withTimeout(timeout, (this.#pendingReport ??= this.#requestReport(running)));
   }
 
-  async #requestReport(running: NodeProcess): Promise<NodeReport | undefined> {
-    const report = await running.peer.call('report').catch(() => undefined);
-    if (running !== this.#lifecycle.process) return undefined;
+  async #requestReport(nodeProcess: NodeProcess): Promise<NodeReport | undefined> {
+    const report = await nodeProcess.peer.call('report').catch(() => undefined);
+    if (nodeProcess !== this.#lifecycle.process) return undefined;
     this.#pendingReport = undefined;
     if (report !== undefined)
       this.#currentDiskCounters = latestCounters(this.#currentDiskCounters, report.disk);

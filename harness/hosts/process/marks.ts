@@ -17,7 +17,7 @@ export class Marks {
     return Object.fromEntries(this.#counts);
   }
 
-  reached(mark: string): void {
+  recordReached(mark: string): void {
     this.#counts.set(mark, (this.#counts.get(mark) ?? 0) + 1);
     const watches = this.#watches.get(mark);
     if (watches === undefined) return;

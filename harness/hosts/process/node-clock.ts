@@ -20,11 +20,11 @@ export class NodeClock {
     let [error, least] = [0, Infinity];
     for (let reading = 0; reading < CLOCK_SAMPLES; reading++) {
       const before = machineTime();
-      const shown = this.now();
+      const clockReading = this.now();
       const after = machineTime();
       if (after - before >= least) continue;
       least = after - before;
-      error = shown - (before + after) / 2;
+      error = clockReading - (before + after) / 2;
     }
     return error;
   }

@@ -27,7 +27,7 @@ let host: Peer<NodeOwner> | undefined;
 
 const runtime = await loadRuntime().catch(failToStart);
 process.on('uncaughtException', (error) => runtime.fail(error));
-const started = deferred<true>();
+const whenStarted = deferred<true>();
 
 host = connect<NodeOwner, NodeApi>(process, {
   calls: {
@@ -36,11 +36,11 @@ host = connect<NodeOwner, NodeApi>(process, {
       log.write('start', { system: config.system, bugs: config.bugs, options: config.options });
       runtime.applyConditions(conditions);
       if (!runtime.start(peers, watches)) return NEVER_RESOLVES;
-      started.resolve(true);
+      whenStarted.resolve(true);
     },
     setConditions: (conditions) => (runtime.applyConditions(conditions) ? Promise.resolve() : NEVER_RESOLVES),
     async report() {
-      await started.promise;
+      await whenStarted.promise;
       const status = runtime.status();
       if (status === undefined) return NEVER_RESOLVES;
       const { marks, clock, diskHealth } = runtime;

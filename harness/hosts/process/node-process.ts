@@ -27,7 +27,7 @@ export interface NodeProcessOptions {
 }
 
 /** Startup timeout in ms, generous for loaded machines. */
-const START_TIMEOUT = 30_000;
+const START_TIMEOUT_MS = 30_000;
 const FINAL_OUTPUT_WAIT_MS = 200;
 /** How often the size of the node's output is checked, in ms. */
 const SIZE_CHECK_INTERVAL_MS = 500;
@@ -45,8 +45,8 @@ export class NodeProcess implements Incarnation {
   #exitReason: NodeEnd | undefined;
 
   constructor({ config, secret, supervisor, events, onEnd }: NodeProcessOptions) {
-    const gone = deferred<true>();
-    this.gone = gone.promise;
+    const whenExited = deferred<true>();
+    this.gone = whenExited.promise;
 
     const child = launch(config, secret);
     this.#child = child;
@@ -56,23 +56,23 @@ export class NodeProcess implements Incarnation {
     supervisor.register(pid);
 
     this.#startTimer = setTimeout(
-      () => this.#killWithReason(`it was not up after ${START_TIMEOUT} ms`),
-      START_TIMEOUT,
+      () => this.#killWithReason(`it was not up after ${START_TIMEOUT_MS} ms`),
+      START_TIMEOUT_MS,
     );
     this.peer = connect<NodeApi, NodeOwner>(child, {
       events: { ...events, ending: (end) => void (this.#exitReason = end) },
     });
     const output = outputFile(config);
     const limiter = setInterval(() => limitOutput(output), SIZE_CHECK_INTERVAL_MS).unref();
-    const heard = new Promise((resolve) => child.once('disconnect', resolve));
+    const whenDisconnected = new Promise((resolve) => child.once('disconnect', resolve));
     child.once('exit', async (code, signal) => {
       clearTimeout(this.#startTimer);
       clearInterval(limiter);
-      this.#group.ended();
+      this.#group.markEnded();
       supervisor.unregister(pid);
       // The message with the exit reason may still be in the IPC channel.
       const killed = this.#wasKilled;
-      if (!killed && child.connected) await Promise.race([heard, sleep(FINAL_OUTPUT_WAIT_MS)]);
+      if (!killed && child.connected) await Promise.race([whenDisconnected, sleep(FINAL_OUTPUT_WAIT_MS)]);
       const ended = signal === null ? `it exited with code ${code}` : `it was killed by ${signal}`;
       const end = killed
         ? undefined
@@ -80,7 +80,7 @@ export class NodeProcess implements Incarnation {
       // Reject the pending calls. The message is about startup, because only the startup calls report this error.
       this.peer.close(new Error(`${config.id} failed to start: ${end?.reason ?? 'it was killed'}`));
       onEnd(end);
-      gone.resolve(true);
+      whenExited.resolve(true);
     });
   }
 

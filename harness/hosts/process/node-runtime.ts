@@ -60,7 +60,7 @@ export class NodeRuntime implements Env {
   readonly #nextRandom: () => number;
   #lastTimer: TimerId = 0;
   #node: Node | undefined;
-  #ended = false;
+  #hasEnded = false;
 
   constructor(options: RuntimeOptions) {
     const { config, endOfTurn, log } = options;
@@ -90,7 +90,7 @@ export class NodeRuntime implements Env {
     for (const peer of this.peers) {
       const address = addresses[peer];
       if (address === undefined) throw new Error(`no address of ${peer}`);
-      this.#links.set(peer, new PeerLink({ self: this.id, secret }, peer, address, endOfTurn, log));
+      this.#links.set(peer, new PeerLink({ ownId: this.id, secret }, peer, address, endOfTurn, log));
     }
     for (const watch of watches) this.marks.watch(watch);
     this.#runGuarded(() => {
@@ -98,14 +98,14 @@ export class NodeRuntime implements Env {
       this.#node = node;
       node.onStart();
     });
-    return !this.#ended;
+    return !this.#hasEnded;
   }
 
   /** Applies clock and disk faults. Returns false if the node has ended. */
   applyConditions({ skew, trouble }: NodeConditions): boolean {
     this.clock.skew = skew;
     this.diskHealth.setFault(trouble);
-    return !this.#ended;
+    return !this.#hasEnded;
   }
 
   /** Returns undefined if the node has ended. */
@@ -135,11 +135,11 @@ export class NodeRuntime implements Env {
   send(to: NodeId, message: Message): void {
     const link = this.#links.get(to);
     if (link === undefined) throw new Error(`no peer is named ${JSON.stringify(to)}`);
-    if (!this.#ended) link.send(message);
+    if (!this.#hasEnded) link.send(message);
   }
 
   reply(request: RequestId, response: Message): void {
-    if (!this.#ended) this.server.reply(request, response);
+    if (!this.#hasEnded) this.server.reply(request, response);
   }
 
   random(_label: string): number {
@@ -151,7 +151,7 @@ export class NodeRuntime implements Env {
   }
 
   reached(mark: string): void {
-    this.marks.reached(mark);
+    this.marks.recordReached(mark);
   }
 
   halt(reason: string): void {
@@ -169,7 +169,7 @@ export class NodeRuntime implements Env {
   }
 
   #runGuarded<T>(step: () => T): T | undefined {
-    if (this.#ended) return undefined;
+    if (this.#hasEnded) return undefined;
     try {
       return step();
     } catch (error) {
@@ -179,8 +179,8 @@ export class NodeRuntime implements Env {
   }
 
   #endNode(end: 'halted' | 'failed', reason: string): void {
-    if (this.#ended) return;
-    this.#ended = true;
+    if (this.#hasEnded) return;
+    this.#hasEnded = true;
     // Close immediately, so that messages queued in this turn are never sent.
     this.server.close();
     for (const link of this.#links.values()) link.close();

@@ -42,7 +42,7 @@ export class NodeServer {
   readonly #connections = new Set<Connection>();
   readonly #pendingRequests = new Map<RequestId, PendingRequest>();
   #lastRequest: RequestId = 0;
-  #closed = false;
+  #isClosed = false;
 
   constructor(options: ServerOptions) {
     this.#options = options;
@@ -67,7 +67,7 @@ export class NodeServer {
   }
 
   close(): void {
-    this.#closed = true;
+    this.#isClosed = true;
     this.#server.close();
     for (const connection of this.#connections) connection.destroy();
   }
@@ -94,7 +94,7 @@ export class NodeServer {
       try {
         reader.push(chunk, (frame) => {
           this.#onFrame(connection, frame);
-          return !this.#closed && !socket.destroyed;
+          return !this.#isClosed && !socket.destroyed;
         });
       } catch (error) {
         if (!(error instanceof wire.WireError)) throw error;
@@ -151,9 +151,9 @@ class Connection {
   readonly #writer = new FrameWriter();
   readonly #flush = () => this.#write();
 
-  constructor(socket: Socket, turn: EndOfTurn) {
+  constructor(socket: Socket, endOfTurn: EndOfTurn) {
     this.#socket = socket;
-    this.#endOfTurn = turn;
+    this.#endOfTurn = endOfTurn;
   }
 
   send(payload: Payload): void {
@@ -166,7 +166,7 @@ class Connection {
   }
 
   #write(): void {
-    const pieces = this.#writer.take();
+    const pieces = this.#writer.takePieces();
     if (this.#socket.destroyed) return;
     writeAll(this.#socket, pieces);
     if (this.#socket.writableLength > MAX_UNREAD_BYTES) this.#socket.destroy();

@@ -9,7 +9,7 @@ import {
   childrenOf,
   isAlive,
   listeningSocketsOf,
-  stillListening,
+  socketsStillListening,
   pidsWithArgument,
 } from '../os/testing/proc.ts';
 import { readFolder, readRegistration, writeFolder, writeRegistration } from '../os/registration.ts';
@@ -49,15 +49,15 @@ describe.runIf(process.platform === 'linux')('cleanup', () => {
 
   const leavesNothing = async (
     _name: string,
-    how: string,
+    endKind: string,
     finish: (harness: { pid: number; tell: () => void }) => void,
   ): Promise<void> => {
-    const { harness, pid, children, ports, ended } = await startDoomedHarness(how);
+    const { harness, pid, children, ports, ended } = await startDoomedHarness(endKind);
     expect(alivePids(children)).toHaveLength(6); // five nodes and the supervisor
-    expect(stillListening(ports)).toHaveLength(5 + 5 * 5); // one port per node, and one proxy port per link
+    expect(socketsStillListening(ports)).toHaveLength(5 + 5 * 5); // one port per node, and one proxy port per link
     finish({ pid, tell: () => harness.stdin.write('now\n') });
     await ended;
-    await expect.poll(() => [alivePids(children), stillListening(ports)]).toEqual([[], []]);
+    await expect.poll(() => [alivePids(children), socketsStillListening(ports)]).toEqual([[], []]);
     expect(pidsWithArgument(directory)).toEqual([]);
   };
   test.each(ends.slice(0, 2))('no process remains after %s', leavesNothing);
@@ -76,7 +76,7 @@ describe.runIf(process.platform === 'linux')('cleanup', () => {
         .toBe(6);
       process.kill(pid, 'SIGKILL');
       await ended;
-      await expect.poll(() => [alivePids(nodes), stillListening(ports)]).toEqual([[], []]);
+      await expect.poll(() => [alivePids(nodes), socketsStillListening(ports)]).toEqual([[], []]);
     },
   );
 

@@ -1,6 +1,6 @@
 /**
  * A node's one-way connection to a peer. Connects when there is something to send, and reconnects with backoff. Beyond
- * `MAX_QUEUE` queued bytes, messages are dropped and counted, as the contract of `send` allows.
+ * `MAX_QUEUE_BYTES` queued bytes, messages are dropped and counted, as the contract of `send` allows.
  */
 import { connect } from 'node:net';
 import type { Socket } from 'node:net';
@@ -13,7 +13,7 @@ import type { NodeLog } from '../os/node-log.ts';
 import * as wire from '../proxy/wire.ts';
 
 /** The queue limit in bytes. It must fit a frame of the maximum size, or such a frame could never be sent. */
-const MAX_QUEUE = 2 * MAX_FRAME_BYTES;
+const MAX_QUEUE_BYTES = 2 * MAX_FRAME_BYTES;
 
 export class PeerLink {
   readonly #ownId: NodeId;
@@ -27,33 +27,33 @@ export class PeerLink {
   readonly #flush = () => this.#write();
   #socket: Socket | undefined;
   #isConnected = false;
-  #closed = false;
+  #isClosed = false;
   #droppedCount = 0;
 
   constructor(
-    { self, secret }: { readonly self: NodeId; readonly secret: string },
+    { ownId, secret }: { readonly ownId: NodeId; readonly secret: string },
     peer: NodeId,
     address: Address,
-    turn: EndOfTurn,
+    endOfTurn: EndOfTurn,
     log: NodeLog,
   ) {
-    this.#ownId = self;
+    this.#ownId = ownId;
     this.#secret = secret;
     this.#peerId = peer;
     this.#address = address;
-    this.#endOfTurn = turn;
+    this.#endOfTurn = endOfTurn;
     this.#log = log;
   }
 
   send(message: Message): void {
-    if (this.#closed) return;
+    if (this.#isClosed) return;
     const payload = wire.messageFrame(message);
     const queued = this.#writer.size + (this.#socket?.writableLength ?? 0);
-    if (queued + minPayloadSize(payload) > MAX_QUEUE) {
+    if (queued + minPayloadSize(payload) > MAX_QUEUE_BYTES) {
       if (this.#droppedCount++ === 0) this.#log.write('peer-queue-full', { peer: this.#peerId });
       return;
     }
-    if (this.#droppedCount > 0 && queued < MAX_QUEUE / 2) {
+    if (this.#droppedCount > 0 && queued < MAX_QUEUE_BYTES / 2) {
       this.#log.write('peer-messages-dropped', { peer: this.#peerId, count: this.#droppedCount });
       this.#droppedCount = 0;
     }
@@ -62,15 +62,15 @@ export class PeerLink {
   }
 
   close(): void {
-    this.#closed = true;
+    this.#isClosed = true;
     this.#backoff.cancel();
     this.#socket?.destroy();
   }
 
   #write(): void {
-    if (this.#closed || this.#writer.size === 0) return;
+    if (this.#isClosed || this.#writer.size === 0) return;
     if (this.#socket === undefined) this.#backoff.attempt(() => this.#openConnection());
-    else if (this.#isConnected) writeAll(this.#socket, this.#writer.take());
+    else if (this.#isConnected) writeAll(this.#socket, this.#writer.takePieces());
   }
 
   #openConnection(): void {
@@ -79,9 +79,9 @@ export class PeerLink {
     socket.on('connect', () => {
       this.#isConnected = true;
       this.#backoff.onConnected();
-      const greeting = new FrameWriter();
-      greeting.push(wire.helloFrame(this.#ownId, this.#secret));
-      writeAll(socket, greeting.take());
+      const greetingWriter = new FrameWriter();
+      greetingWriter.push(wire.helloFrame(this.#ownId, this.#secret));
+      writeAll(socket, greetingWriter.takePieces());
       this.#write();
     });
     socket.on('error', () => undefined); // ignore: a 'close' event always follows an error

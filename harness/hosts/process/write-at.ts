@@ -40,8 +40,8 @@ export async function writeAt(file: number, pieces: readonly Uint8Array[], posit
   for (let start = 0, at = 0; at < pieces.length; start += pieces[at++]!.length) {
     const piece = pieces[at]!;
     while (done < start + piece.length) {
-      const within = done - start;
-      done += await write(file, piece, within, piece.length - within, position + done);
+      const offsetInPiece = done - start;
+      done += await write(file, piece, offsetInPiece, piece.length - offsetInPiece, position + done);
     }
   }
 }

@@ -45,49 +45,49 @@ export interface NodeBoot {
 export interface NodeSandbox {
   readonly processes: NodeProcesses;
   /** Returns a handle for some of the node's processes. Defaults to signalling the processes that `find` lists. */
-  subset?(find: () => readonly number[]): NodeProcesses;
+  processSubset?(find: () => readonly number[]): NodeProcesses;
   /** Defaults to the harness's machine. */
   readonly machine?: NodeMachine;
-  /** Returns the handles for one named process and its descendants. Replaces `subset` on another machine. */
-  part?(name: string): Pick<NodeSandbox, 'processes' | 'machine'>;
+  /** Returns the handles for one named process and its descendants. Replaces `processSubset` on another machine. */
+  namedProcess?(name: string): Pick<NodeSandbox, 'processes' | 'machine'>;
   /** Replaces the default, which patches the clock functions of the node's processes (`clock.ts`). */
   readonly clock?: NodeClock;
   /** Arguments to put before a command to run it in this environment. */
-  readonly within: readonly string[];
+  readonly commandPrefix: readonly string[];
   readonly env: { readonly [name: string]: string };
   /** Call with the PID of the node's main process as soon as it is spawned. */
-  began(pid: number): void;
+  onSpawned(pid: number): void;
 }
 
 export interface Backend extends Pick<NemesisHost, 'cut' | 'heal' | 'shape' | 'counters'> {
   /** True if starting a process takes no time on the nodes' clocks. */
   readonly startsAtOnce?: boolean;
   /** Sets up the backend. Call first. Rejects if the machine does not support the backend. */
-  up(): Promise<void>;
+  setUp(): Promise<void>;
   /** Resolves with the reason if the backend loses control of a node, after which the run cannot continue. */
-  readonly lost?: Promise<string>;
+  readonly whenControlLost?: Promise<string>;
   /** Finds the executables on a node's machine. By default, they are those of the harness's machine. */
   releaseOf?(node: NodeId, needs: readonly Executable[], choice: ReleaseChoice): Promise<Release>;
   /** Resolves with a path to `folder` that is short enough for Unix socket names. */
-  shown(folder: string, node: NodeId): Promise<string>;
+  shortPathTo(folder: string, node: NodeId): Promise<string>;
   /** Returns a path to `folder` that is the same in every run, so that the run folder's path is no input of a program. */
   linkTo?(folder: string, name: string): string;
   /** Mounts a disk that supports fault injection over `folder`. */
   disk(folder: string, options: DiskOptions, node: NodeId): Promise<NodeDisk>;
   /** Defined if a power loss can restart the node's machine. Called for nodes that have a disk. */
   boot?(node: NodeId): Promise<NodeBoot>;
-  place(node: NodeId): NodeSandbox;
+  sandboxOf(node: NodeId): NodeSandbox;
   readonly functions?: NodeFunctions | undefined;
   /** Defined if the host can save the stacks of the nodes' threads. */
   dumpNodes?(): void;
   /** Returns how many steps the nodes have run. Defined only in lockstep. */
   steps?(): number;
-  /** Defined if nodes can run from images. Call after `up`. */
+  /** Defined if nodes can run from images. Call after `setUp`. */
   containerSupport?(): ContainerSupport;
   /** Returns the addresses that a node is given for itself and for its peers. */
   addresses(node: NodeId): Pick<ProgramNode, 'at' | 'address' | 'addressOf'>;
   /** Returns the address of a node's port. The harness's own requests bypass the cuts that affect clients. */
-  reach(node: NodeId, port: number, by: 'clients' | 'harness'): Address;
+  addressFor(node: NodeId, port: number, caller: 'clients' | 'harness'): Address;
   /** Tears down the backend. Call after all programs have ended. */
-  down(): Promise<void>;
+  tearDown(): Promise<void>;
 }

@@ -59,11 +59,11 @@ export class ClockAndDisk {
   }
 
   /** Sets the disk fault. Resolves with whether the disk has returned errors since the program started. */
-  async setDiskFault(trouble: DiskFault | null): Promise<boolean> {
+  async setDiskFault(diskFault: DiskFault | null): Promise<boolean> {
     const disk = this.#requireDisk();
-    const willFail = trouble !== null && trouble.kind !== 'slow';
+    const willFail = diskFault !== null && diskFault.kind !== 'slow';
     this.#isFailing ||= willFail;
-    await disk.trouble(trouble);
+    await disk.trouble(diskFault);
     this.#hasReportedFailure = (await disk.counters()).failed > this.#failuresAtStart;
     this.#isFailing = willFail;
     return this.#hasReportedFailure;
@@ -73,8 +73,8 @@ export class ClockAndDisk {
     return this.#requireDisk().counters();
   }
 
-  async flipBit(where: number): Promise<FlippedBit | undefined> {
-    const place = await this.#requireDisk().flip(where);
+  async flipBit(relativePosition: number): Promise<FlippedBit | undefined> {
+    const place = await this.#requireDisk().flip(relativePosition);
     this.#isDamaged ||= place !== undefined;
     return place;
   }

@@ -26,8 +26,8 @@ function startProgram(command: string, ...args: string[]) {
   const error = async (): Promise<readonly [number, number]> => {
     const before = Date.now();
     child.stdin.write('\n');
-    const shown = Number((await lines.next()).value) * 1000;
-    return [shown - Date.now() - 1, shown - before + 1];
+    const clockReading = Number((await lines.next()).value) * 1000;
+    return [clockReading - Date.now() - 1, clockReading - before + 1];
   };
   return { pid: child.pid!, error };
 }
@@ -47,9 +47,9 @@ function clockOf(processes: () => readonly number[]): ProgramClock {
   return clock;
 }
 
-const expectInRange = ([least, most]: readonly [number, number], wanted: number): void => {
-  expect(least).toBeLessThanOrEqual(wanted);
-  expect(most).toBeGreaterThanOrEqual(wanted);
+const expectInRange = ([min, max]: readonly [number, number], expected: number): void => {
+  expect(min).toBeLessThanOrEqual(expected);
+  expect(max).toBeGreaterThanOrEqual(expected);
 };
 
 describe.runIf(isSupported)('a program’s clock', () => {
@@ -71,8 +71,8 @@ describe.runIf(isSupported)('a program’s clock', () => {
   test('a clock fault also affects programs that read whole seconds', async () => {
     const { pid, error } = startBash("printf '%(%s)T\\n' -1");
     await clockOf(() => [pid]).set({ offset: -100_000, rate: 1 });
-    const [least, most] = await error();
-    expectInRange([least, most + 1000], -100_000);
+    const [min, max] = await error();
+    expectInRange([min, max + 1000], -100_000);
   });
 
   test('a clock drift starts at the moment of the request', async () => {
@@ -83,10 +83,10 @@ describe.runIf(isSupported)('a program’s clock', () => {
       await clock.set({ offset: 1000, rate });
       const after = Date.now();
       await expect.poll(() => Date.now() - after).toBeGreaterThan(200);
-      const [begin, [least, most], end] = [Date.now(), await error(), Date.now()];
+      const [begin, [min, max], end] = [Date.now(), await error(), Date.now()];
       const gains = [begin - after - 2, end - before + 2].map((elapsed) => 1000 + elapsed * (rate - 1));
-      expect(most).toBeGreaterThanOrEqual(Math.min(...gains));
-      expect(least).toBeLessThanOrEqual(Math.max(...gains));
+      expect(max).toBeGreaterThanOrEqual(Math.min(...gains));
+      expect(min).toBeLessThanOrEqual(Math.max(...gains));
       expect(Math.abs((await clock.error())! - 1000)).toBeGreaterThan(100);
     }
   });
@@ -100,8 +100,8 @@ describe.runIf(isSupported)('a program’s clock', () => {
     await clockOf(() => [pid]).set({ offset: 1e7, rate: 2 });
     const now = (): number => Number(process.hrtime.bigint()) / 1e6;
     const [before, wall, after] = [now(), Date.now(), now()];
-    const [least, most] = await error();
-    expectInRange([least - (after - wall) - 5, most - (before - wall) + 5], 0);
+    const [min, max] = await error();
+    expectInRange([min - (after - wall) - 5, max - (before - wall) + 5], 0);
   });
 
   test('a clock fault also applies to forked processes and to programs started later', async () => {

@@ -7,14 +7,14 @@ import { ProcessClock, type ClockSkew } from './vdso.ts';
 
 /** Polling interval for new processes, in ms. */
 const POLL_INTERVAL_MS = 20;
-const NO_SKEW: ClockSkew = { offset: 0n, since: 0n, gain: 0n };
+const NO_SKEW: ClockSkew = { offset: 0n, startTime: 0n, gain: 0n };
 
-type RunExclusively = (work: () => Promise<void>) => Promise<void>;
+type ExclusiveRunner = (work: () => Promise<void>) => Promise<void>;
 
 export class ProgramClock {
   /** Returns the node's current processes. */
   readonly #processes: () => readonly number[];
-  readonly #runExclusively: RunExclusively;
+  readonly #runExclusively: ExclusiveRunner;
   readonly #clocks = new Map<number, ProcessClock>();
   #currentSkew = NO_SKEW;
   #timer: NodeJS.Timeout | undefined;
@@ -23,7 +23,7 @@ export class ProgramClock {
   #failure: unknown;
 
   /** `exclusively` runs work while nothing else stops or resumes the processes. */
-  constructor(processes: () => readonly number[], exclusively: RunExclusively = (work) => work()) {
+  constructor(processes: () => readonly number[], exclusively: ExclusiveRunner = (work) => work()) {
     this.#processes = processes;
     this.#runExclusively = exclusively;
   }
@@ -43,13 +43,13 @@ export class ProgramClock {
     // An unpatched process reads the true time. While a skew is active, it has just started or ended and is skipped.
     const untouched = this.#timer === undefined ? NO_SKEW : undefined;
     const now = Date.now();
-    const wanted = clockErrorAt(this.#currentSkew, now);
+    const expectedError = clockErrorAt(this.#currentSkew, now);
     const errors = this.#processes().flatMap((pid) => {
       const clock = this.#clocks.get(pid);
-      const shown = clock === undefined ? untouched : clock.read();
-      return shown === undefined ? [] : [clockErrorAt(shown, now)];
+      const clockReading = clock === undefined ? untouched : clock.read();
+      return clockReading === undefined ? [] : [clockErrorAt(clockReading, now)];
     });
-    return errors.sort((a, b) => Math.abs(b - wanted) - Math.abs(a - wanted))[0];
+    return errors.sort((a, b) => Math.abs(b - expectedError) - Math.abs(a - expectedError))[0];
   }
 
   /** Stops polling for new processes. */
@@ -79,7 +79,9 @@ export class ProgramClock {
         this.#clocks.delete(pid);
       }
       const fresh = pids.filter((pid) => !this.#clocks.has(pid));
-      const found = await Promise.all(fresh.map(async (pid) => [pid, await ProcessClock.of(pid)] as const));
+      const found = await Promise.all(
+        fresh.map(async (pid) => [pid, await ProcessClock.attach(pid)] as const),
+      );
       let isNew = false;
       for (const [pid, clock] of found) {
         if (clock === undefined) continue;
@@ -106,11 +108,11 @@ export class ProgramClock {
 function toClockSkew({ offset, rate }: Skew, now: number): ClockSkew {
   return {
     offset: BigInt(Math.round(offset * 1e6)),
-    since: BigInt(now) * 1_000_000n,
+    startTime: BigInt(now) * 1_000_000n,
     gain: BigInt(Math.round((rate - 1) * 2 ** 32)),
   };
 }
 
-function clockErrorAt({ offset, since, gain }: ClockSkew, now: number): number {
-  return Number(offset) / 1e6 + ((now - Number(since) / 1e6) * Number(gain)) / 2 ** 32;
+function clockErrorAt({ offset, startTime, gain }: ClockSkew, now: number): number {
+  return Number(offset) / 1e6 + ((now - Number(startTime) / 1e6) * Number(gain)) / 2 ** 32;
 }

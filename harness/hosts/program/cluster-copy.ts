@@ -24,6 +24,6 @@ export function startupSteps(
 /** A virtual clock starts at the same time in every run, so without this, restored data would come from the future. */
 export async function backdateFiles(nodes: readonly ProgramNode[], backend: Backend): Promise<void> {
   for (const { id, clockAndDisk } of nodes)
-    if (backend.place(id).clock !== undefined)
+    if (backend.sandboxOf(id).clock !== undefined)
       await clockAndDisk.setClockSkew({ offset: -BACKDATING_MS, rate: 1 });
 }

@@ -38,25 +38,25 @@ export async function createNodes(
   const awaitTurn = backend.startsAtOnce ? createStartSpacer(hostOptions.seed, nodes.length) : undefined;
   for (const [index, id] of nodes.entries()) {
     const first = releases[index]!;
-    const place = backend.place(id);
+    const sandbox = backend.sandboxOf(id);
     const kind = Object.keys(kinds).find((name) => kinds[name]!.includes(id));
-    const own = kind === undefined ? program : program.kinds![kind]!;
+    const nodeProgram = kind === undefined ? program : program.kinds![kind]!;
     // The same user can have another ID on each machine.
-    if (!users.has(kind) || place.machine !== undefined)
-      users.set(kind, await userFor(hostOptions.user ?? own.user, place.machine));
-    const user = own.container === undefined ? users.get(kind) : undefined;
+    if (!users.has(kind) || sandbox.machine !== undefined)
+      users.set(kind, await userFor(hostOptions.user ?? nodeProgram.user, sandbox.machine));
+    const user = nodeProgram.container === undefined ? users.get(kind) : undefined;
     const logs = join(directory, id);
     mkdirSync(join(logs, 'data'), { recursive: true });
-    const data = await backend.shown(join(logs, 'data'), id);
+    const data = await backend.shortPathTo(join(logs, 'data'), id);
     if (copy?.kind === 'restore') copyTree(join(copy.nodes, id, 'data'), data);
     await user?.takeOwnership([data]);
     const disk = disks.areMounted ? await rethrowAsSetupError(backend.disk(data, disks, id)) : undefined;
     const boot = disk && backend.boot && (await rethrowAsSetupError(backend.boot(id)));
     const node = new ProgramNode({
-      program: own,
+      program: nodeProgram,
       description: { id, nodes, kind, kinds, ...backend.addresses(id), data, options },
       release: first,
-      place,
+      sandbox,
       user,
       disk,
       boot,
@@ -70,7 +70,7 @@ export async function createNodes(
       redact: hostOptions.redact,
     });
     // The executable's name may contain a placeholder, so the name is known only once the node exists.
-    const name = executable === undefined ? undefined : own.command?.(node.description).argv[0];
+    const name = executable === undefined ? undefined : nodeProgram.command?.(node.description).argv[0];
     if (name !== undefined && program.needs.length === 0)
       node.release = { ...first, executables: new Map([[name, executable!]]) };
     onCreated(node, disk);
@@ -87,10 +87,10 @@ async function setUpBackend(
   if (backend.releaseOf === undefined) {
     const { first, upgrades } = await releasesOf(system.program, options);
     onPrograms?.([first, ...upgrades.values()].flatMap(({ programs }) => programs));
-    await rethrowAsSetupError(backend.up());
+    await rethrowAsSetupError(backend.setUp());
     return { releases: nodes.map(() => first), upgrades };
   }
-  await rethrowAsSetupError(backend.up());
+  await rethrowAsSetupError(backend.setUp());
   const found = nodes.map((node) =>
     backend.releaseOf!(node, system.program.needs, { bin, program: executable }),
   );

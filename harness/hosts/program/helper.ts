@@ -10,8 +10,8 @@ export class HelperProcess<Calls extends object> {
   readonly #name: string;
   readonly #child: ChildProcess;
   readonly #peer: Peer<{ calls: Calls }>;
-  readonly #ready = deferred<true>();
-  readonly #exited: Promise<void>;
+  readonly #whenReady = deferred<true>();
+  readonly #whenExited: Promise<void>;
 
   private constructor(name: string, command: readonly string[]) {
     this.#name = name;
@@ -21,11 +21,11 @@ export class HelperProcess<Calls extends object> {
       // Helpers must not inherit a debugger port or a test runner's hooks.
       env: { ...process.env, NODE_OPTIONS: '' },
     });
-    const failed = (reason: string): void => this.#ready.reject(new Error(`${name}: ${reason}`));
+    const failed = (reason: string): void => this.#whenReady.reject(new Error(`${name}: ${reason}`));
     this.#peer = connect<{ calls: Calls }, HelperOwner>(this.#child, {
-      events: { ready: () => this.#ready.resolve(true), failed },
+      events: { ready: () => this.#whenReady.resolve(true), failed },
     });
-    this.#exited = new Promise((resolve) => {
+    this.#whenExited = new Promise((resolve) => {
       const ended = (reason: string): void => {
         failed(reason);
         this.#peer.close(new Error(reason));
@@ -42,7 +42,7 @@ export class HelperProcess<Calls extends object> {
     command: readonly string[],
   ): Promise<HelperProcess<Calls>> {
     const helper = new HelperProcess<Calls>(name, command);
-    await helper.#ready.promise;
+    await helper.#whenReady.promise;
     return helper;
   }
 
@@ -54,6 +54,6 @@ export class HelperProcess<Calls extends object> {
   /** Kills the helper and waits for its exit. */
   async stop(): Promise<void> {
     this.#child.kill('SIGKILL');
-    await this.#exited;
+    await this.#whenExited;
   }
 }

@@ -25,9 +25,9 @@ export interface ProgramHostOptions extends Omit<HostOptions, 'system' | 'bugs'>
   /** The folder whose files the plan's commands may name. */
   readonly planFolder?: string | undefined;
   /** Adds credentials and certificates to the address of a node. */
-  readonly secure?: (address: Address, node: NodeId) => Address;
+  readonly withCredentials?: (address: Address, node: NodeId) => Address;
   /** Returns the port that replaces a client's usual port on a node. */
-  readonly portOf?: (node: NodeId, usual: number) => number;
+  readonly portOf?: (node: NodeId, defaultPort: number) => number;
   /** Returns the other host names of a node. */
   readonly aliasesOf?: (node: NodeId) => readonly string[];
   /** Hides the plan's secrets in a text. */

@@ -90,14 +90,14 @@ class ProgramHost implements Host {
     });
     this.#marks = new Marks(options.system.program.shows ?? {});
     for (const mark of options.marks ?? []) {
-      void this.#marks.next(mark, this.#stopController.signal).then((node) => {
+      void this.#marks.waitForMark(mark, this.#stopController.signal).then((node) => {
         if (node !== undefined) options.onMark?.(mark, node);
       });
     }
   }
 
   async start(): Promise<void> {
-    void this.#backend.lost?.then((reason) => {
+    void this.#backend.whenControlLost?.then((reason) => {
       this.#stopController.abort(new SetupError(reason));
       if (this.#isUp) this.#options.onLost?.(reason);
     });
@@ -134,21 +134,23 @@ class ProgramHost implements Host {
   }
 
   async #startNodes(nodes: readonly ProgramNode[]): Promise<void> {
-    const { system, options, copy, during = (_phase, _host, work) => work() } = this.#options;
+    const { system, options, copy, runStartupPhase = (_phase, _host, work) => work() } = this.#options;
     const { program } = system;
     const steps = startupSteps(program, copy);
     const env = this.#programEnv(0, 'harness');
     if (copy?.kind === 'save') await backdateFiles(nodes, this.#backend);
     const watching = async (step: Promise<void> | undefined): Promise<void> =>
       step && this.#readiness.awaitWhileAlive(rethrowAsSetupError(step), nodes);
-    await during('forming', this, async () => {
+    await runStartupPhase('forming', this, async () => {
       await startInOrder(program, nodes, this.#readiness, this.#containers.runJob);
       if (steps.settle) await watching(program.settle?.(env, this.#runOnNode, options));
       await this.#readiness.awaitAtStart(nodes);
     });
-    const served = { ...env, nodes: this.#topology.clientNodes };
+    const clientEnv = { ...env, nodes: this.#topology.clientNodes };
     if (steps.prepare && program.prepare !== undefined)
-      await during('preparing', this, () => watching(program.prepare?.(served, this.#runOnNode, options)));
+      await runStartupPhase('preparing', this, () =>
+        watching(program.prepare?.(clientEnv, this.#runOnNode, options)),
+      );
     const ended = nodes.find(({ reason }) => reason !== undefined);
     if (ended !== undefined) throw new SetupError(`${ended.id} failed to start: ${ended.reason}`);
     if (copy?.kind === 'save') await Promise.all(nodes.map((node) => node.shutdown()));
@@ -251,16 +253,16 @@ class ProgramHost implements Host {
     return this.#node(node).clockAndDisk.clockError();
   }
 
-  trouble(node: NodeId, trouble: DiskFault | null): Promise<void> {
-    return this.#node(node).setDiskFault(trouble);
+  trouble(node: NodeId, diskFault: DiskFault | null): Promise<void> {
+    return this.#node(node).setDiskFault(diskFault);
   }
 
   diskCounters(node: NodeId): Promise<DiskCounters> {
     return this.#node(node).clockAndDisk.diskCounters();
   }
 
-  flip(node: NodeId, where: number): Promise<FlippedBit | undefined> {
-    return this.#node(node).clockAndDisk.flipBit(where);
+  flip(node: NodeId, relativePosition: number): Promise<FlippedBit | undefined> {
+    return this.#node(node).clockAndDisk.flipBit(relativePosition);
   }
 
   state(id: NodeId): NodeState {
@@ -274,7 +276,7 @@ class ProgramHost implements Host {
     if (node.state !== 'up' || (id !== node.id && this.state(id) !== 'up')) return undefined;
     const { incarnation } = node;
     if (node.program.status === undefined && node.program.statusIn !== undefined)
-      return this.#printedStatuses.current(node.id, incarnation);
+      return this.#printedStatuses.currentStatus(node.id, incarnation);
     // A node kind without a status request answers at once, so that a search for the leader does not wait for it.
     if (node.program.status === undefined && node.kind !== undefined)
       return { role: node.kind, leader: null };
@@ -312,7 +314,7 @@ class ProgramHost implements Host {
   }
 
   reached(mark: string, signal: AbortSignal): Promise<NodeId | undefined> {
-    return this.#marks.next(mark, signal);
+    return this.#marks.waitForMark(mark, signal);
   }
 
   holdAt(moment: Moment, signal: AbortSignal, isUrgent?: boolean): Promise<HeldNode | undefined> {
@@ -349,15 +351,15 @@ class ProgramHost implements Host {
   async stop(): Promise<void> {
     this.#stopController.abort();
     await Promise.allSettled([...this.#nodes.values()].map((node) => node.stop()));
-    await this.#backend.down().finally(() => this.#containers.removeUserFiles());
+    await this.#backend.tearDown().finally(() => this.#containers.removeUserFiles());
   }
 
   readonly #runOnNode: RunOn = (node, command) => this.#node(node).run(command);
 
-  #programEnv(seed: number, by: 'clients' | 'harness'): ProgramEnv {
+  #programEnv(seed: number, caller: 'clients' | 'harness'): ProgramEnv {
     const draw = uniformRandom(seed, this.#options.branching);
     const { nodes } = this;
-    const { secure = (address: Address): Address => address, portOf, aliasesOf } = this.#options;
+    const { withCredentials = (address: Address): Address => address, portOf, aliasesOf } = this.#options;
     return {
       nodes,
       now: () => performance.now(),
@@ -370,7 +372,8 @@ class ProgramHost implements Host {
       describe: (node) => this.#node(node).description,
       versionOf: (node) => this.#node(node).release.version,
       ...(aliasesOf && { resolved: aliasesOf }),
-      reach: (node, port) => secure(this.#backend.reach(node, portOf?.(node, port) ?? port, by), node),
+      reach: (node, port) =>
+        withCredentials(this.#backend.addressFor(node, portOf?.(node, port) ?? port, caller), node),
     };
   }
 

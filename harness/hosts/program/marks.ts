@@ -16,6 +16,6 @@ export class Marks extends MarkWaiters {
 
   matchLine(line: string, node: NodeId): void {
     if (this.isEmpty) return;
-    for (const [mark, pattern] of this.#markPatterns) if (pattern.test(line)) this.reached(mark, node);
+    for (const [mark, pattern] of this.#markPatterns) if (pattern.test(line)) this.notifyReached(mark, node);
   }
 }

@@ -19,17 +19,17 @@ export function holdFirstNodeAtMoment(
     .map((node) => ({ node, ...watch(node) }));
   return new Promise((resolve) => {
     let isDecided = false;
-    const finish = (held?: HeldNode): void => {
+    const finish = (heldNode?: HeldNode): void => {
       if (isDecided) return;
       isDecided = true;
       signal.removeEventListener('abort', abort);
-      for (const { node, release } of watches) if (node !== held?.node) void release();
-      resolve(held);
+      for (const { node, release } of watches) if (node !== heldNode?.node) void release();
+      resolve(heldNode);
     };
     const abort = (): void => finish();
     signal.addEventListener('abort', abort);
-    for (const { node, reached, release } of watches) {
-      void reached.then((at) => {
+    for (const { node, whenReached, release } of watches) {
+      void whenReached.then((at) => {
         if (at !== null) finish({ node, at, release });
         else if (isThreadMoment(moment)) finish({ node, release });
       });

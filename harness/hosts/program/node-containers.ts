@@ -46,7 +46,7 @@ export class NodeContainers {
             user,
             data: description.data,
             address: description.address,
-            within: backend.place(id).within,
+            commandPrefix: backend.sandboxOf(id).commandPrefix,
             sdkOutput: join(directory, id, SDK_OUTPUT),
             outputs: ['output.log', ...others.map((name) => `output.${name}.log`)],
           },

@@ -10,7 +10,7 @@ export class PrintedStatuses {
   /** Each node's last status, and its last status that named a role. */
   readonly #nodes = new Map<
     NodeId,
-    { readonly last: HostStatus; readonly withRole: HostStatus | undefined }
+    { readonly lastStatus: HostStatus; readonly withRole: HostStatus | undefined }
   >();
   #isReporting = false;
 
@@ -27,22 +27,23 @@ export class PrintedStatuses {
     for (const [node, { withRole }] of this.#nodes) if (withRole !== undefined) this.#report(node, withRole);
   }
 
-  add(node: NodeId, printed: PrintedStatus, incarnation: number): void {
-    const known = this.#nodes.get(node);
-    const before = known?.last.incarnation === incarnation ? known : undefined;
+  add(node: NodeId, printedStatus: PrintedStatus, incarnation: number): void {
+    const nodeEntry = this.#nodes.get(node);
+    const before = nodeEntry?.lastStatus.incarnation === incarnation ? nodeEntry : undefined;
     const earlier = before?.withRole;
     // A line without a role keeps the last one, unless it is about another term or group.
     const isSame = (['term', 'group'] as const).every(
-      (field) => printed[field] === undefined || printed[field] === earlier?.[field],
+      (field) => printedStatus[field] === undefined || printedStatus[field] === earlier?.[field],
     );
     const { role, leader } = earlier !== undefined && isSame ? earlier : UNKNOWN_STATUS;
-    const last = { role, leader, ...printed, incarnation, isPrinted: true };
-    this.#nodes.set(node, { last, withRole: printed.role === undefined ? earlier : last });
-    if (this.#isReporting && JSON.stringify(last) !== JSON.stringify(before?.last)) this.#report(node, last);
+    const lastStatus = { role, leader, ...printedStatus, incarnation, isPrinted: true };
+    this.#nodes.set(node, { lastStatus, withRole: printedStatus.role === undefined ? earlier : lastStatus });
+    if (this.#isReporting && JSON.stringify(lastStatus) !== JSON.stringify(before?.lastStatus))
+      this.#report(node, lastStatus);
   }
 
   /** Returns the role that the node last printed since its start. */
-  current(node: NodeId, incarnation: number | undefined): ProgramStatus {
+  currentStatus(node: NodeId, incarnation: number | undefined): ProgramStatus {
     const status = this.#nodes.get(node)?.withRole;
     if (status === undefined || status.incarnation !== incarnation) return UNKNOWN_STATUS;
     const { role, leader, term } = status;

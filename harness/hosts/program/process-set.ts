@@ -16,12 +16,12 @@ export type ProcessHolds = Map<string, 'down' | 'paused'>;
 
 export interface ProcessSetOptions {
   readonly names: readonly string[];
-  readonly place: NodeSandbox;
+  readonly sandbox: NodeSandbox;
   readonly holds: ProcessHolds;
-  /** Starts one process in `place`, which covers only that process and its descendants. */
+  /** Starts one process in `sandbox`, which covers only that process and its descendants. */
   readonly spawn: (
     name: string,
-    place: NodeSandbox,
+    sandbox: NodeSandbox,
     onEnd: (reason: string | undefined) => void,
   ) => NodeProcess;
   /** Called once when all processes are gone. If one process ends by itself, the node ends with that reason. */
@@ -63,13 +63,16 @@ export class ProcessSet {
 
   start(name: string): void {
     if (this.#endPromise !== undefined) return;
-    const { place, spawn } = this.#options;
-    const own: NodeSandbox = { ...place, ...(place.part?.(name) ?? this.#localSandbox()) };
-    const process = spawn(name, own, (reason) => {
+    const { sandbox, spawn } = this.#options;
+    const processSandbox: NodeSandbox = {
+      ...sandbox,
+      ...(sandbox.namedProcess?.(name) ?? this.#localSandbox()),
+    };
+    const process = spawn(name, processSandbox, (reason) => {
       this.#members.delete(name);
       if (reason !== undefined) void this.#finish(`process ${name}: ${reason}`);
     });
-    this.#members.set(name, { process, tree: own.processes });
+    this.#members.set(name, { process, tree: processSandbox.processes });
   }
 
   /** Pauses or resumes a process, as the node's state and the process's own hold require. */
@@ -80,17 +83,19 @@ export class ProcessSet {
 
   pause(): Promise<void> {
     this.#isPaused = true;
-    return this.#options.place.processes.stop();
+    return this.#options.sandbox.processes.stop();
   }
 
   async resume(): Promise<void> {
     this.#isPaused = false;
-    const { place, holds } = this.#options;
-    if (place.part !== undefined)
+    const { sandbox, holds } = this.#options;
+    if (sandbox.namedProcess !== undefined)
       return void (await Promise.all([...this.#members.keys()].map((name) => this.applyPauseState(name))));
-    const held = [...this.#members].flatMap(([name, { tree }]) => (holds.has(name) ? tree.list() : []));
-    if (held.length === 0) return place.processes.resume();
-    return this.#processSubset(() => place.processes.list().filter((pid) => !held.includes(pid))).resume();
+    const heldPids = [...this.#members].flatMap(([name, { tree }]) => (holds.has(name) ? tree.list() : []));
+    if (heldPids.length === 0) return sandbox.processes.resume();
+    return this.#processSubset(() =>
+      sandbox.processes.list().filter((pid) => !heldPids.includes(pid)),
+    ).resume();
   }
 
   kill(): Promise<void> {
@@ -109,10 +114,10 @@ export class ProcessSet {
   }
 
   #finish(reason: string | undefined): Promise<void> {
-    const { place, onEnd } = this.#options;
+    const { sandbox, onEnd } = this.#options;
     const finish = async (): Promise<void> => {
       await Promise.all([...this.#members.values()].map(({ process }) => process.kill()));
-      await place.processes.kill();
+      await sandbox.processes.kill();
       onEnd(reason);
       this.#resolveGone();
     };
@@ -120,22 +125,22 @@ export class ProcessSet {
   }
 
   /** Returns what confines signals to one new process and its descendants. */
-  #localSandbox(): Pick<NodeSandbox, 'processes' | 'env' | 'began'> {
-    const { place } = this.#options;
+  #localSandbox(): Pick<NodeSandbox, 'processes' | 'env' | 'onSpawned'> {
+    const { sandbox } = this.#options;
     const mark = `${process.pid}-${process.hrtime.bigint()}-${++marks().count}`;
     const descendants = new ProcessTree(`${PROCESS_MARKER_VARIABLE}=${mark}`);
     const mains: number[] = [];
     return {
       processes: this.#processSubset(() => descendants.list(mains.splice(0))),
-      env: { ...place.env, [PROCESS_MARKER_VARIABLE]: mark },
-      began: (pid) => {
+      env: { ...sandbox.env, [PROCESS_MARKER_VARIABLE]: mark },
+      onSpawned: (pid) => {
         mains.push(pid);
-        place.began(pid);
+        sandbox.onSpawned(pid);
       },
     };
   }
 
   #processSubset(find: () => readonly number[]): NodeProcesses {
-    return this.#options.place.subset?.(find) ?? new Processes(find);
+    return this.#options.sandbox.processSubset?.(find) ?? new Processes(find);
   }
 }

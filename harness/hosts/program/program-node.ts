@@ -13,7 +13,7 @@ import { ClockAndDisk } from './clock-and-disk.ts';
 import { localMachine, type NodeMachine, type NodeProcess } from './machine.ts';
 import { ProcessSet, type ProcessHolds } from './process-set.ts';
 import type { ProgramProcessOptions } from './program-process.ts';
-import { parseVersion, VERSION_TIMEOUT, type Release } from './release.ts';
+import { parseVersion, VERSION_TIMEOUT_MS, type Release } from './release.ts';
 import type { NodeBoot, NodeDisk, NodeSandbox } from './backend.ts';
 import type { SdkOutput } from './sdk-output.ts';
 import type { User } from './user.ts';
@@ -25,14 +25,14 @@ const SHUTDOWN_TIMEOUT_MS = 10_000;
 /** Time to wait for a program to exit after a disk failure, in ms. */
 const HALT_TIMEOUT_MS = 1000;
 /** A program that ends within this many ms of its start has failed to start, even if a weak readiness check passed. */
-const STARTUP_PERIOD = 2000;
+const STARTUP_PERIOD_MS = 2000;
 
 export interface ProgramNodeOptions {
   readonly program: NodeProgram;
   readonly description: Omit<Described, 'restarted' | 'pathOf' | 'version'>;
   /** The release of the first start. */
   readonly release: Release;
-  readonly place: NodeSandbox;
+  readonly sandbox: NodeSandbox;
   readonly user: User | undefined;
   /** Disk mounted over the data folder, in runs with disk faults. */
   readonly disk: NodeDisk | undefined;
@@ -87,8 +87,8 @@ export class ProgramNode {
     this.clockAndDisk = new ClockAndDisk({
       disk: options.disk,
       boot: options.boot,
-      clock: options.place.clock,
-      processes: () => options.place.processes.list(),
+      clock: options.sandbox.clock,
+      processes: () => options.sandbox.processes.list(),
       runExclusively: (work) => this.#lifecycle.enqueueChange(work),
     });
     const { says } = options.program;
@@ -164,22 +164,27 @@ export class ProgramNode {
               ? undefined
               : { state: this.#stateAfterExit(), reason: this.#withHint(redact?.(reason) ?? reason) },
           );
-        const { place } = this.#options;
+        const { sandbox } = this.#options;
         const { processes } = program;
         if (processes === undefined)
-          return this.#spawn(program.command!(description), { incarnation, place, onEnd });
+          return this.#spawn(program.command!(description), { incarnation, sandbox, onEnd });
         const names = Object.keys(processes);
         const started = new Set<string>();
         return new ProcessSet({
           names,
-          place,
+          sandbox,
           holds: this.#holds,
           onEnd,
-          spawn: (name, own, onProcessEnd) => {
+          spawn: (name, processSandbox, onProcessEnd) => {
             const command = processes[name]!(started.has(name) ? this.description : description);
             started.add(name);
             const output = name === names[0] ? undefined : `output.${name}.log`;
-            return this.#spawn(command, { incarnation, output, place: own, onEnd: onProcessEnd });
+            return this.#spawn(command, {
+              incarnation,
+              output,
+              sandbox: processSandbox,
+              onEnd: onProcessEnd,
+            });
           },
         });
       });
@@ -262,22 +267,22 @@ export class ProgramNode {
   }
 
   /** Sets the disk fault. When clearing one that caused errors, waits up to `HALT_TIMEOUT_MS` ms for a resulting exit. */
-  async setDiskFault(trouble: DiskFault | null): Promise<void> {
-    const wasTold = await this.clockAndDisk.setDiskFault(trouble);
-    if (trouble !== null || !wasTold) return;
-    const late = new AbortController();
+  async setDiskFault(diskFault: DiskFault | null): Promise<void> {
+    const wasTold = await this.clockAndDisk.setDiskFault(diskFault);
+    if (diskFault !== null || !wasTold) return;
+    const timerController = new AbortController();
     await Promise.race([
       this.#lifecycle.process?.gone,
-      sleep(HALT_TIMEOUT_MS, undefined, late).catch(() => undefined),
+      sleep(HALT_TIMEOUT_MS, undefined, timerController).catch(() => undefined),
     ]);
-    late.abort();
+    timerController.abort();
   }
 
   /** Stops the node permanently. */
   async stop(): Promise<void> {
     // Stop the disk too, so that the program cannot stay blocked on it.
     await Promise.all([this.#lifecycle.stop(), this.clockAndDisk.stop()]);
-    await this.#options.place.processes.kill();
+    await this.#options.sandbox.processes.kill();
     this.#sdkOutput.removeIfEmpty();
   }
 
@@ -289,7 +294,7 @@ export class ProgramNode {
       cwd: this.#options.description.data,
       env,
       timeout: command.timeout ?? SETUP_TIMEOUT_MS,
-      shownAs: command.argv,
+      displayArgv: command.argv,
     });
   }
 
@@ -297,7 +302,7 @@ export class ProgramNode {
   async #detectImageVersion(): Promise<void> {
     const argv = this.program.versionCommand;
     if (argv === undefined) return;
-    const output = await this.run({ argv, timeout: VERSION_TIMEOUT }).catch(() => '');
+    const output = await this.run({ argv, timeout: VERSION_TIMEOUT_MS }).catch(() => '');
     this.release = { ...this.release, version: parseVersion(output) };
   }
 
@@ -311,7 +316,7 @@ export class ProgramNode {
   }
 
   get #machine(): NodeMachine {
-    return this.#options.place.machine ?? localMachine;
+    return this.#options.sandbox.machine ?? localMachine;
   }
 
   get #stopSignal(): NodeJS.Signals {
@@ -324,15 +329,15 @@ export class ProgramNode {
   }
 
   #spawn(
-    given: Command,
+    givenCommand: Command,
     options: Pick<ProgramProcessOptions, 'incarnation' | 'output' | 'onEnd'> & {
-      readonly place: NodeSandbox;
+      readonly sandbox: NodeSandbox;
     },
   ): NodeProcess {
     const { description, logs, disk, onLine } = this.#options;
-    const { argv, env } = this.#commandInNode(given, options.place);
+    const { argv, env } = this.#commandInNode(givenCommand, options.sandbox);
     this.#spawnCount++;
-    return (options.place.machine ?? localMachine).spawn({
+    return (options.sandbox.machine ?? localMachine).spawn({
       ...options,
       fifo: this.container?.pipeOf(options.output ?? 'output.log'),
       node: this.id,
@@ -346,14 +351,14 @@ export class ProgramNode {
     });
   }
 
-  #commandInNode(command: Command, place = this.#options.place): Required<Omit<Command, 'timeout'>> {
+  #commandInNode(command: Command, place = this.#options.sandbox): Required<Omit<Command, 'timeout'>> {
     const { argv, env = {} } = this.container?.wrap(command) ?? command;
     const { user, boot } = this.#options;
     const [program = '', ...args] = argv;
     return {
       argv: [
         ...(boot?.wrapper(this.container?.files.root) ?? []),
-        ...place.within,
+        ...place.commandPrefix,
         ...(user?.prefix ?? []),
         this.release.executables.get(program) ?? program,
         ...args,
@@ -371,8 +376,10 @@ export class ProgramNode {
         throw new SetupError(`the file ${path} is outside the node's folder`);
       await this.#machine.writeFile(file, text);
     }
-    const made = [...new Set(Object.keys(files).map((path) => join(backingFolder, path.split(sep)[0]!)))];
-    if (user !== undefined && made.length > 0) await user.takeOwnership(made);
+    const createdPaths = [
+      ...new Set(Object.keys(files).map((path) => join(backingFolder, path.split(sep)[0]!))),
+    ];
+    if (user !== undefined && createdPaths.length > 0) await user.takeOwnership(createdPaths);
   }
 
   /** Adds a hint about `jobs` to the reason for an exit, because a compose file does not mark one-time services. */
@@ -386,7 +393,7 @@ export class ProgramNode {
 
   #onEnded({ state, reason }: NodeEnd): void {
     const isRestarting =
-      this.#lifecycle.startCount > 1 && performance.now() - this.#startedAt < STARTUP_PERIOD;
+      this.#lifecycle.startCount > 1 && performance.now() - this.#startedAt < STARTUP_PERIOD_MS;
     this.#options.onEnd({ node: this.id, state, reason, isRestarting });
   }
 

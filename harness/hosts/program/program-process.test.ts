@@ -14,17 +14,17 @@ async function startScript(
   const pids: number[] = [];
   const ends: (string | undefined)[] = [];
   const process = await new Promise<ProgramProcess>((resolve) => {
-    const made: ProgramProcess = new ProgramProcess({
+    const programProcess: ProgramProcess = new ProgramProcess({
       node: 'n1',
       incarnation: 0,
       cwd: logs,
       logs,
       command: { argv: ['sh', '-c', script] },
-      place: {
+      sandbox: {
         processes: new Processes(() => pids),
-        began: (pid) => void pids.push(pid),
+        onSpawned: (pid) => void pids.push(pid),
       },
-      onLine: () => resolve(made),
+      onLine: () => resolve(programProcess),
       onEnd: (reason) => void ends.push(reason),
     });
   });

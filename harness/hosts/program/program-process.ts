@@ -10,7 +10,7 @@ import { OutputPipe } from '../containers/output-pipe.ts';
 import { stateOf } from '../os/process-table.ts';
 import { sandboxEnvironment } from '../sandbox/enter.ts';
 import type { NodeProcesses } from './node-processes.ts';
-import { OutputLog, type OnLine } from '../os/output-log.ts';
+import { OutputLog, type LineListener } from '../os/output-log.ts';
 
 export interface ProgramProcessOptions {
   readonly node: NodeId;
@@ -25,8 +25,8 @@ export interface ProgramProcessOptions {
   readonly output?: string | undefined;
   /** A FIFO through which the output reaches that file. */
   readonly fifo?: string | undefined;
-  readonly place: { readonly processes: NodeProcesses; began(pid: number): void };
-  readonly onLine: OnLine;
+  readonly sandbox: { readonly processes: NodeProcesses; onSpawned(pid: number): void };
+  readonly onLine: LineListener;
   /** Called once when all processes are gone. `reason` is undefined if the host killed or stopped the program. */
   readonly onEnd: (reason: string | undefined) => void;
 }
@@ -43,34 +43,34 @@ export class ProgramProcess {
   #exitDescription = '';
 
   constructor(options: ProgramProcessOptions) {
-    const { command, cwd, logs, incarnation, place, onLine, onEnd } = options;
-    const { processes } = place;
+    const { command, cwd, logs, incarnation, sandbox, onLine, onEnd } = options;
+    const { processes } = sandbox;
     this.#processes = processes;
     const file = `${logs}/${options.output ?? 'output.log'}`;
     const fd = openSync(file, 'a');
     const log = { from: fstatSync(fd).size, log: `${logs}/node.log`, incarnation };
     const pipe = options.fifo === undefined ? undefined : new OutputPipe(options.fifo, file);
-    const out = pipe?.writer ?? fd;
+    const outputFd = pipe?.writer ?? fd;
     const [program = '', ...args] = command.argv;
     this.#child = spawn(program, args, {
       cwd,
       env: { ...sandboxEnvironment(), ...command.env },
-      stdio: ['ignore', out, out],
+      stdio: ['ignore', outputFd, outputFd],
       detached: true,
     });
-    if (this.#child.pid !== undefined) place.began(this.#child.pid);
-    for (const open of new Set([fd, out])) closeSync(open);
+    if (this.#child.pid !== undefined) sandbox.onSpawned(this.#child.pid);
+    for (const open of new Set([fd, outputFd])) closeSync(open);
     this.#output = new OutputLog(file, log, onLine);
     this.gone = new Promise((resolve) => {
-      const ended = async (how: string): Promise<void> => {
+      const ended = async (exitDescription: string): Promise<void> => {
         if (this.#ended) return;
         this.#ended = true;
-        this.#exitDescription = how;
+        this.#exitDescription = exitDescription;
         const left = this.#wasEndedByHost ? 0 : processes.list().length;
         await processes.kill();
         pipe?.close();
         this.#output.close();
-        onEnd(this.#wasEndedByHost ? undefined : this.#exitReason(how, left));
+        onEnd(this.#wasEndedByHost ? undefined : this.#exitReason(exitDescription, left));
         resolve();
       };
       this.#child.once('error', (error) => void ended(`it could not be started: ${error.message}`));
@@ -112,21 +112,21 @@ export class ProgramProcess {
     this.#wasEndedByHost = true;
     this.#child.kill(signal);
     await this.#processes.resume(); // resume first, because a stopped process cannot handle the signal
-    const late = new AbortController();
+    const timerController = new AbortController();
     const isLate = await Promise.race([
       this.gone.then(() => false),
-      sleep(limit, true, late).catch(() => true),
+      sleep(limit, true, timerController).catch(() => true),
     ]);
-    late.abort();
+    timerController.abort();
     if (isLate) await this.kill();
     return { how: this.#exitDescription, isKilled: isLate };
   }
 
-  #exitReason(how: string, left: number): string {
+  #exitReason(exitDescription: string, left: number): string {
     const background =
-      how.endsWith('code 0') && left > 0
+      exitDescription.endsWith('code 0') && left > 0
         ? ' and left processes in the background; start the program in the foreground'
         : '';
-    return describeFailure(`${how}${background}`, this.#output.recentLines);
+    return describeFailure(`${exitDescription}${background}`, this.#output.recentLines);
   }
 }

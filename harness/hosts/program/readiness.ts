@@ -8,13 +8,13 @@ import { SetupError } from '../prepare.ts';
 import type { ProgramNode } from './program-node.ts';
 
 /** The default timeout at the start, in ms. Setting up RabbitMQ takes a minute on a busy machine. */
-const START_TIMEOUT = 120_000;
+const START_TIMEOUT_MS = 120_000;
 /** A restarted node may be cut off from its peers, so the run continues without it after this many ms. */
-const RESTART_TIMEOUT = 10_000;
+const RESTART_TIMEOUT_MS = 10_000;
 /**
  * The upper limit to which `ready.within` can raise the timeout of a restart, in ms. Below the nemesis's own timeout.
  */
-const MAX_RESTART_TIMEOUT = 25_000;
+const MAX_RESTART_TIMEOUT_MS = 25_000;
 /** The pause between two probes is a share of the wait so far, within limits in ms. Each probe costs CPU time. */
 const PROBE_BACKOFF = { share: 0.1, least: 50, most: 500 } as const;
 
@@ -42,31 +42,32 @@ export class Readiness {
   async awaitAtStart(nodes: readonly ProgramNode[], watched = nodes): Promise<void> {
     const { system, env, runOn } = this.#options;
     const programs = [...new Set(nodes.map(({ program }) => program))];
-    const timeout = Math.max(...programs.map(({ within = START_TIMEOUT }) => within));
-    let late = nodes;
+    const timeout = Math.max(...programs.map(({ within = START_TIMEOUT_MS }) => within));
+    let unreadyNodes = nodes;
     const problem = await this.#poll(watched, timeout, async () => {
       for (const program of programs) {
-        late = nodes.filter((node) => node.program === program);
-        const ids = late.map(({ id }) => id);
+        unreadyNodes = nodes.filter((node) => node.program === program);
+        const ids = unreadyNodes.map(({ id }) => id);
         const problem =
-          (await whyNotReady(() => program.ready?.(env, ids, runOn))) ?? describeMissingReadyLines(late);
+          (await whyNotReady(() => program.ready?.(env, ids, runOn))) ??
+          describeMissingReadyLines(unreadyNodes);
         if (problem !== undefined) return problem;
       }
       return undefined;
     });
     this.#checkRunning(watched);
     if (problem === undefined) return;
-    const output = late.map((node) => `${node.id}: ${outputTail(node.recentOutput) || 'no output'}`);
+    const output = unreadyNodes.map((node) => `${node.id}: ${outputTail(node.recentOutput) || 'no output'}`);
     throw new SetupError(
       [`${system.name} did not serve after ${timeout / 1000} s: ${problem}`, ...output].join('\n'),
     );
   }
 
-  /** Waits for `work`. Rejects with `SetupError` if any of the `watched` nodes ends first. */
-  async awaitWhileAlive(work: Promise<unknown>, watched: readonly ProgramNode[]): Promise<void> {
+  /** Waits for `work`. Rejects with `SetupError` if any of `watchedNodes` ends first. */
+  async awaitWhileAlive(work: Promise<unknown>, watchedNodes: readonly ProgramNode[]): Promise<void> {
     const settled = Promise.allSettled([work]);
-    await this.#poll(watched, Infinity, () => settled.then(() => undefined));
-    this.#checkRunning(watched);
+    await this.#poll(watchedNodes, Infinity, () => settled.then(() => undefined));
+    this.#checkRunning(watchedNodes);
     await work;
   }
 
@@ -80,7 +81,7 @@ export class Readiness {
   async awaitAfterRestart(node: ProgramNode): Promise<void> {
     const { env, runOn, hasStatus } = this.#options;
     const { program, id } = node;
-    const timeout = Math.min(Math.max(program.within ?? 0, RESTART_TIMEOUT), MAX_RESTART_TIMEOUT);
+    const timeout = Math.min(Math.max(program.within ?? 0, RESTART_TIMEOUT_MS), MAX_RESTART_TIMEOUT_MS);
     const asksReady = program.status === undefined || program.isReadyAfterRestart === true;
     const isReady = (): Promise<boolean> | undefined =>
       program.readyAfterRestart?.(env, id, runOn) ??

@@ -35,13 +35,13 @@ test('versions are compared numerically, and an unknown version counts as the ne
 
 test.each(['', 'bin'])(
   'executables and their aliases are looked up in the release folder %j',
-  async (below) => {
+  async (subfolder) => {
     const prefix = folderWith({ 'bin/fork': 'echo fork 2.1.0' });
     const needs = [
       { name: 'server', aliases: ['fork'], version: ['-v'] },
       { name: 'sh', isTool: true },
     ];
-    const { programs, version, env } = await releaseOf(needs, { bin: join(prefix, below) });
+    const { programs, version, env } = await releaseOf(needs, { bin: join(prefix, subfolder) });
     expect(programs).toEqual([{ name: 'fork', path: join(prefix, 'bin/fork'), version: '2.1.0' }]);
     expect(version).toBe('2.1.0');
     expect(env['PATH']?.split(':')[0]).toBe(join(prefix, 'bin'));

@@ -10,7 +10,7 @@ import { sandboxEnvironment } from '../sandbox/enter.ts';
 import { findExecutable, locateExecutables, locateInFolders } from '../executables.ts';
 
 /** Timeout of a version command, in ms. */
-export const VERSION_TIMEOUT = 10_000;
+export const VERSION_TIMEOUT_MS = 10_000;
 const VERSION_PATTERN =
   /(?<![\w.])v?(\d+(?:\.\d+)+(?:-?(?:alpha|beta|rc)[.\d]*)?|\d+(?:beta\d+|rc\d+|devel))/;
 
@@ -58,22 +58,26 @@ export async function releaseOf(needs: readonly Executable[], choice: ReleaseCho
   const [first] = needs;
   const folders = bin === undefined ? [] : executableFolders(bin);
   const path = [...folders, sandboxEnvironment()['PATH'] ?? ''].join(':');
-  const wanted = program === undefined ? needs : needs.slice(1);
-  const files = wanted.filter(({ name }) => name.includes('/'));
-  const named = wanted.filter((need) => !files.includes(need));
-  const inRelease = named.filter(({ isTool }) => bin !== undefined && isTool !== true);
+  const requiredExecutables = program === undefined ? needs : needs.slice(1);
+  const files = requiredExecutables.filter(({ name }) => name.includes('/'));
+  const namedExecutables = requiredExecutables.filter((need) => !files.includes(need));
+  const inRelease = namedExecutables.filter(({ isTool }) => bin !== undefined && isTool !== true);
   const executables = new Map([
     ...locateInFolders(inRelease, folders),
     ...locateExecutables(
-      named.filter((need) => !inRelease.includes(need)).map((need) => withReleaseFolders(need, bin)),
+      namedExecutables
+        .filter((need) => !inRelease.includes(need))
+        .map((need) => withReleaseFolders(need, bin)),
       path,
     ),
     ...files.map(({ name }) => [name, findInRelease(folders, name)] as const),
   ]);
   if (first !== undefined && program !== undefined) executables.set(first.name, program);
-  const asked = needs.filter((need) => need.version ?? (need === first && need.isTool !== true));
+  const versionedExecutables = needs.filter(
+    (need) => need.version ?? (need === first && need.isTool !== true),
+  );
   const found = await Promise.all(
-    asked.map((need) => {
+    versionedExecutables.map((need) => {
       const isReplaced = need === first && program !== undefined;
       return identifyExecutable(executables.get(need.name)!, need, isReplaced);
     }),
@@ -163,7 +167,7 @@ async function reportedVersion(path: string, args: readonly string[]): Promise<s
       extendEnv: false,
       stdin: 'ignore',
       reject: false,
-      timeout: VERSION_TIMEOUT,
+      timeout: VERSION_TIMEOUT_MS,
       killSignal: 'SIGKILL',
     });
     return failed ? undefined : parseVersion(`${stdout}\n${stderr}`.replaceAll(path, ''));

@@ -29,7 +29,7 @@ export async function startInOrder(
     const isJob = name !== undefined && Object.hasOwn(jobs, name);
     const { after = [], afterStart = [] } =
       (name === undefined ? undefined : (isJob ? jobs : kinds)[name]) ?? {};
-    await Promise.all([...after, ...afterStart].map(once));
+    await Promise.all([...after, ...afterStart].map(startOnce));
     await completion(after);
     const earlier = after.flatMap(nodesOf);
     if (earlier.length > 0) await readiness.awaitAtStart(earlier, nodes);
@@ -38,17 +38,17 @@ export async function startInOrder(
       running.get(name)!.catch(jobFailure.reject);
       return;
     }
-    const own = nodesOf(name);
-    if (own[0]?.program.inTurn !== true) return void (await Promise.all(own.map(start)));
-    for (const [index, node] of own.entries()) {
+    const nodesOfKind = nodesOf(name);
+    if (nodesOfKind[0]?.program.inTurn !== true) return void (await Promise.all(nodesOfKind.map(start)));
+    for (const [index, node] of nodesOfKind.entries()) {
       await start(node);
-      await readiness.awaitAtStart(own.slice(0, index + 1), nodes);
+      await readiness.awaitAtStart(nodesOfKind.slice(0, index + 1), nodes);
     }
   };
-  const once = (name: string | undefined): Promise<void> => {
+  const startOnce = (name: string | undefined): Promise<void> => {
     if (!started.has(name)) started.set(name, startNamed(name));
     return started.get(name)!;
   };
-  const all = Promise.all([...nodes.map(({ kind }) => kind), ...Object.keys(jobs)].map(once));
+  const all = Promise.all([...nodes.map(({ kind }) => kind), ...Object.keys(jobs)].map(startOnce));
   await Promise.race([all.then(() => completion(Object.keys(jobs))), jobFailure.promise]);
 }

@@ -2,7 +2,7 @@
 import { closeSync, openSync, readFileSync, readSync } from 'node:fs';
 
 /** Returns the image that every 64-bit process gets. */
-export function ownVdso(): Buffer {
+export function readOwnVdso(): Buffer {
   const place = process.arch === 'x64' ? readVdso(process.pid) : undefined;
   if (place === undefined) throw new Error('clocks of programs can be set on Linux and x86-64 only');
   const bytes = Buffer.alloc(place.size);
@@ -14,7 +14,7 @@ export function ownVdso(): Buffer {
 
 /** Returns the offset of each dynamic symbol. */
 export function vdsoSymbols(): ReadonlyMap<string, number> {
-  const elf = ownVdso();
+  const elf = readOwnVdso();
   const word = (at: number): number => Number(elf.readBigUInt64LE(at));
   const [sections, size, count] = [word(0x28), elf.readUInt16LE(0x3a), elf.readUInt16LE(0x3c)];
   const symbols = new Map<string, number>();

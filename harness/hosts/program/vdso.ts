@@ -6,18 +6,18 @@
 import { closeSync, openSync, readFileSync, readSync, readdirSync, writeSync } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { CLOCK_CODE, ENTRY_OFFSETS } from './vdso-code.ts';
-import { ownVdso, readVdso, vdsoSymbols } from './vdso-image.ts';
+import { readOwnVdso, readVdso, vdsoSymbols } from './vdso-image.ts';
 
-/** A clock skew: `offset` in ns, `since` in ns since 1970, and `gain` (rate - 1) in units of 2^-32. */
+/** A clock skew: `offset` in ns, `startTime` in ns since 1970, and `gain` (rate - 1) in units of 2^-32. */
 export interface ClockSkew {
   readonly offset: bigint;
-  readonly since: bigint;
+  readonly startTime: bigint;
   readonly gain: bigint;
 }
 
 const JUMP_SIZE = 5;
 const SKEW_SIZE = 24;
-const STOP_TIMEOUT = 5000;
+const STOP_TIMEOUT_MS = 5000;
 /** States of threads that are not running user code: stopped, waiting in the kernel, or dead. */
 const NOT_RUNNING_STATES = new Set(['T', 't', 'D', 'Z', 'X']);
 
@@ -33,7 +33,7 @@ export class ProcessClock {
   }
 
   /** Patches a process's clock. Returns undefined if the process has ended or has no vDSO, like a kernel thread. */
-  static async of(pid: number): Promise<ProcessClock | undefined> {
+  static async attach(pid: number): Promise<ProcessClock | undefined> {
     let memory: number | undefined;
     try {
       const place = readVdso(pid);
@@ -55,10 +55,10 @@ export class ProcessClock {
   }
 
   /** Switches the skew atomically: every thread sees either the old or the new one. */
-  set({ offset, since, gain }: ClockSkew): void {
+  set({ offset, startTime, gain }: ClockSkew): void {
     const { code } = vdsoImage();
     const next = this.#read(code, 8)?.readBigInt64LE() === 8n ? 8 + SKEW_SIZE : 8;
-    this.#write(code + next, encodeWords(offset, since, gain));
+    this.#write(code + next, encodeWords(offset, startTime, gain));
     this.#write(code, encodeWords(BigInt(next)));
   }
 
@@ -68,8 +68,8 @@ export class ProcessClock {
     const data = this.#read(code, 8 + 2 * SKEW_SIZE);
     if (data === undefined) return undefined;
     const at = Number(data.readBigInt64LE());
-    const [offset = 0n, since = 0n, gain = 0n] = [0, 8, 16].map((word) => data.readBigInt64LE(at + word));
-    return { offset, since, gain };
+    const [offset = 0n, startTime = 0n, gain = 0n] = [0, 8, 16].map((word) => data.readBigInt64LE(at + word));
+    return { offset, startTime, gain };
   }
 
   close(): void {
@@ -95,7 +95,7 @@ export class ProcessClock {
    */
   async #whileStopped(work: () => void): Promise<void> {
     const wasStopped = this.#threadStates().every(({ state }) => state === 'T');
-    const deadline = performance.now() + STOP_TIMEOUT;
+    const deadline = performance.now() + STOP_TIMEOUT_MS;
     for (;;) {
       if (!wasStopped) process.kill(this.#pid, 'SIGSTOP');
       try {
@@ -165,7 +165,7 @@ function vdsoImage(): VdsoImage {
 }
 
 function readImage(): VdsoImage {
-  const bytes = ownVdso();
+  const bytes = readOwnVdso();
   const code = (bytes.length - CLOCK_CODE.length) & ~63;
   if (code < endOfSegments(bytes))
     throw new Error('cannot set the clock: the vDSO of this kernel has no free space for the patch');
@@ -204,7 +204,7 @@ function hasEnded(pid: number): boolean {
 }
 
 function encodeWords(...values: readonly bigint[]): Buffer {
-  const out = Buffer.alloc(values.length * 8);
-  values.forEach((value, index) => out.writeBigInt64LE(value, index * 8));
-  return out;
+  const buffer = Buffer.alloc(values.length * 8);
+  values.forEach((value, index) => buffer.writeBigInt64LE(value, index * 8));
+  return buffer;
 }

@@ -43,7 +43,7 @@ export class Proxies implements Backend {
     this.#options = options;
   }
 
-  async up(): Promise<void> {
+  async setUp(): Promise<void> {
     const { nodes, ports, seed, onForeignConnection } = this.#options;
     if (nodes.length > MAX_PROXIED_NODES)
       throw new Error(`host proxies supports at most ${MAX_PROXIED_NODES} nodes`);
@@ -67,10 +67,10 @@ export class Proxies implements Backend {
       },
       onForeignConnection,
     );
-    await Promise.all([this.#proxy.ready(), this.#supervisor.ready()]);
+    await Promise.all([this.#proxy.waitUntilReady(), this.#supervisor.waitUntilReady()]);
   }
 
-  async shown(folder: string, node: NodeId): Promise<string> {
+  async shortPathTo(folder: string, node: NodeId): Promise<string> {
     if (folder.length <= MAX_PATH_LENGTH) return folder;
     if (this.#folder === undefined) {
       this.#folder = mkdtempSync(join(tmpdir(), 'faultline-'));
@@ -85,15 +85,15 @@ export class Proxies implements Backend {
     throw new Error('disk faults require namespaces');
   }
 
-  place(node: NodeId): NodeSandbox {
+  sandboxOf(node: NodeId): NodeSandbox {
     const mark = this.#environmentMarkOf(node);
     const tree = new ProcessTree(`${NODE_MARKER_VARIABLE}=${mark}`);
     const mains: number[] = [];
     return {
       processes: new Processes(() => tree.list(mains.splice(0))),
-      within: [],
+      commandPrefix: [],
       env: { [NODE_MARKER_VARIABLE]: mark },
-      began: (pid) => {
+      onSpawned: (pid) => {
         mains.push(pid);
         this.#supervisor?.register(pid);
         void this.#proxy?.sendCommand({ kind: 'began', node, pid });
@@ -109,9 +109,9 @@ export class Proxies implements Backend {
     };
   }
 
-  reach(node: NodeId, port: number, by: 'clients' | 'harness'): Address {
+  addressFor(node: NodeId, port: number, caller: 'clients' | 'harness'): Address {
     const host = this.#proxyAddress(node);
-    return by === 'clients' ? { host, port } : { host, port, localAddress: STATUS_SOURCE_ADDRESS };
+    return caller === 'clients' ? { host, port } : { host, port, localAddress: STATUS_SOURCE_ADDRESS };
   }
 
   async cut(links: readonly Link[], mode: CutMode): Promise<void> {
@@ -131,7 +131,7 @@ export class Proxies implements Backend {
   }
 
   /** Stops the supervisor last, which cleans up leftover daemons, client programs and the temporary folder. */
-  async down(): Promise<void> {
+  async tearDown(): Promise<void> {
     await this.#proxy?.stop();
     await this.#supervisor?.stop();
   }

@@ -40,9 +40,9 @@ const isLinux = process.platform === 'linux';
 test.runIf(isLinux).each(['127.0.0.1', '::ffff:127.0.0.1'])(
   'a connection from the harness to %s is attributed to the clients',
   async (host) => {
-    const near = acceptConnection();
+    const acceptedSocket = acceptConnection();
     sockets.push(connect({ host, port }));
-    expect(new ConnectionOwners({}).findConnectingEndpoint(await near)).toBe(CLIENTS);
+    expect(new ConnectionOwners({}).findConnectingEndpoint(await acceptedSocket)).toBe(CLIENTS);
   },
 );
 
@@ -52,9 +52,9 @@ test.runIf(isLinux)(
     const mark = newSecret();
     const diallers = new ConnectionOwners({ n1: `OF_NODE=${mark}` });
     const dialled = async (script: string, env?: NodeJS.ProcessEnv): Promise<string | undefined> => {
-      const near = acceptConnection();
+      const acceptedSocket = acceptConnection();
       runShell(script, env);
-      return diallers.findConnectingEndpoint(await near);
+      return diallers.findConnectingEndpoint(await acceptedSocket);
     };
     expect(await dialled(CONNECT_SCRIPT, { OF_NODE: mark })).toBe('n1');
     expect(await dialled(CONNECT_SCRIPT)).toBe(CLIENTS);

@@ -38,8 +38,8 @@ export class ConnectionOwners {
   /** Returns the connecting endpoint, `FOREIGN_PEER` if it is not part of this run, or undefined if it has closed. */
   findConnectingEndpoint(socket: Socket): Endpoint | typeof FOREIGN_PEER | undefined {
     const recent = this.#sockets.recentPeer(socket);
-    const known = recent === undefined ? undefined : this.#findKnownOwner(recent);
-    if (known !== undefined) return known;
+    const knownOwner = recent === undefined ? undefined : this.#findKnownOwner(recent);
+    if (knownOwner !== undefined) return knownOwner;
     const name = this.#sockets.peer(socket);
     if (name === undefined) return undefined;
     const found = this.#findKnownOwner(name) ?? this.#findSocketOwner(name, this.#refreshProcesses());

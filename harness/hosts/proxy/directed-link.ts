@@ -7,7 +7,7 @@ import type { MessageRecorder } from './kept-messages.ts';
 interface LinkListener {
   modeChanged(): void;
   /** Caps the delivery time of all queued data at `latest`. */
-  deliverBy(latest: number): void;
+  capDeliveryTime(latest: number): void;
 }
 
 /** How long a message is held back so that later ones overtake it, ms. */
@@ -15,9 +15,9 @@ const REORDER_DELAY_MS = { min: 10, max: 100 } as const;
 
 /** One scheduled delivery of a message. A lost message has no copies; a duplicated one has two. */
 export interface ScheduledDelivery {
-  readonly due: number;
+  readonly dueTime: number;
   /** Whether later messages may overtake this copy. */
-  readonly heldBack: boolean;
+  readonly mayBeOvertaken: boolean;
 }
 
 export class DirectedLink {
@@ -27,23 +27,23 @@ export class DirectedLink {
   readonly pipes = new Set<LinkListener>();
   mode: 'open' | CutMode = 'open';
   shape: Shape | null = null;
-  offered = 0;
-  delivered = 0;
+  offeredBytes = 0;
+  deliveredBytes = 0;
   /** Messages that were lost, duplicated or held back. */
-  mangled = 0;
+  mangledCount = 0;
   readonly #random: () => number;
   /** Delivery time of the last message. Later messages are never due earlier. */
   #lastDeliveryTime = 0;
   readonly #messageRecorder: MessageRecorder | undefined;
   readonly #linkId: number;
 
-  /** `kept` records the messages that the link carries. */
-  constructor(from: Endpoint, to: Endpoint, random: () => number, kept?: MessageRecorder) {
+  /** `messageRecorder` records the messages that the link carries. */
+  constructor(from: Endpoint, to: Endpoint, random: () => number, messageRecorder?: MessageRecorder) {
     this.from = from;
     this.to = to;
     this.#random = random;
-    this.#messageRecorder = kept;
-    this.#linkId = kept?.add(this) ?? 0;
+    this.#messageRecorder = messageRecorder;
+    this.#linkId = messageRecorder?.add(this) ?? 0;
   }
 
   /** Records whether complete frames that entered the link at the time `sent` were delivered, cut or lost. */
@@ -65,20 +65,20 @@ export class DirectedLink {
   /** Returns the deliveries of a complete message sent now; empty if the message is lost. */
   scheduleDeliveries(now: number): readonly ScheduledDelivery[] {
     const { loss = 0, duplicate = 0, reorder = 0 } = this.shape ?? {};
-    const [lost, twice, late] = [
+    const [lost, isDuplicated, isReordered] = [
       this.#withProbability(loss),
       // Never duplicate a client request: requests must be delivered at most once.
       this.from !== CLIENTS && this.#withProbability(duplicate),
       this.#withProbability(reorder),
     ];
-    if (lost || twice || late) this.mangled++;
+    if (lost || isDuplicated || isReordered) this.mangledCount++;
     if (lost) return [];
-    const due = this.deliveryTime(now);
+    const dueTime = this.deliveryTime(now);
     const { min, max } = REORDER_DELAY_MS;
-    const copy = late
-      ? { due: due + min + this.#random() * (max - min), heldBack: true }
-      : { due, heldBack: false };
-    return twice ? [copy, copy] : [copy];
+    const copy = isReordered
+      ? { dueTime: dueTime + min + this.#random() * (max - min), mayBeOvertaken: true }
+      : { dueTime, mayBeOvertaken: false };
+    return isDuplicated ? [copy, copy] : [copy];
   }
 
   #withProbability(probability: number): boolean {
@@ -95,6 +95,6 @@ export class DirectedLink {
     this.shape = shape;
     const latest = performance.now() + (shape === null ? 0 : shape.delay + shape.jitter);
     this.#lastDeliveryTime = Math.min(this.#lastDeliveryTime, latest);
-    for (const pipe of this.pipes) pipe.deliverBy(latest);
+    for (const pipe of this.pipes) pipe.capDeliveryTime(latest);
   }
 }

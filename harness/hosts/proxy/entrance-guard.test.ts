@@ -17,7 +17,7 @@ let sockets: Socket[];
 beforeEach(async () => {
   [foreignConnections, sockets, receivedBytes] = [[], [], Buffer.alloc(0)];
   proxy = new LinkProxy({ nodes: ['a', 'b'], seed: 1, secret }, (node) => foreignConnections.push(node));
-  await proxy.ready();
+  await proxy.waitUntilReady();
   server = createServer((socket) => {
     sockets.push(socket);
     socket.on('data', (chunk) => (receivedBytes = Buffer.concat([receivedBytes, chunk])));
@@ -35,7 +35,7 @@ afterEach(async () => {
 const encodeFrames = (...payloads: readonly Payload[]): Buffer => {
   const writer = new FrameWriter();
   for (const payload of payloads) writer.push(payload);
-  return Buffer.concat(writer.take());
+  return Buffer.concat(writer.takePieces());
 };
 
 function dial(): Socket {
@@ -46,14 +46,14 @@ function dial(): Socket {
 }
 
 test("a proxy connection that presents the run's secret token is forwarded with all its data, however it is chunked", async () => {
-  const said = encodeFrames(helloFrame('a', secret), messageFrame('one'), messageFrame('two'));
+  const sentBytes = encodeFrames(helloFrame('a', secret), messageFrame('one'), messageFrame('two'));
   const socket = dial();
-  for (const byte of said.subarray(0, 12)) {
+  for (const byte of sentBytes.subarray(0, 12)) {
     socket.write(Buffer.from([byte]));
     await new Promise((resolve) => setImmediate(resolve));
   }
-  socket.write(said.subarray(12));
-  await expect.poll(() => receivedBytes.equals(said)).toBe(true);
+  socket.write(sentBytes.subarray(12));
+  await expect.poll(() => receivedBytes.equals(sentBytes)).toBe(true);
   expect(foreignConnections).toEqual([]);
 });
 
@@ -62,10 +62,10 @@ test.each([
   ['a hello without a secret', encodeFrames('["hello","a"]')],
   ['a message', encodeFrames(messageFrame('one'))],
   ['an HTTP request', Buffer.from('GET / HTTP/1.1\r\n\r\n')],
-])('a proxy connection that sends %s is closed and counted, and belongs to no link', async (_, said) => {
+])('a proxy connection that sends %s is closed and counted, and belongs to no link', async (_, sentBytes) => {
   const socket = dial();
   const closed = new Promise((resolve) => socket.once('close', resolve));
-  socket.write(said);
+  socket.write(sentBytes);
   await closed;
   await expect.poll(() => foreignConnections).toEqual(['b']);
   const [link] = await proxy.sendCommand({ kind: 'counters', links: [{ from: 'a', to: 'b' }] });
@@ -86,9 +86,9 @@ test('messages to a node that is down are recorded as undelivered', async () => 
   const closed = new Promise((resolve) => socket.once('close', resolve));
   socket.write(encodeFrames(helloFrame('a', secret), messageFrame('one')));
   await closed;
-  const said = [...(await proxy.messages())].map(({ fate, message }) => [
+  const recordedMessages = [...(await proxy.messages())].map(({ fate, message }) => [
     fate,
     JSON.parse(message) as unknown,
   ]);
-  expect(said).toEqual([['down', { src: 'a', dest: 'b', body: 'one' }]]);
+  expect(recordedMessages).toEqual([['down', { src: 'a', dest: 'b', body: 'one' }]]);
 });

@@ -23,7 +23,7 @@ import type { Frame } from './wire.ts';
 const encodeFrames = (...payloads: readonly Payload[]): Buffer => {
   const writer = new FrameWriter();
   for (const payload of payloads) expect(writer.push(payload)).toBe(true);
-  return Buffer.concat(writer.take());
+  return Buffer.concat(writer.takePieces());
 };
 
 /** Splits `bytes` at the given offsets. */
@@ -51,17 +51,17 @@ test("the proxy's message frames round-trip, however they are chunked", { tags: 
 
 test('buffers that the frame writer has returned are not overwritten', () => {
   const writer = new FrameWriter();
-  const taken: Uint8Array[] = [];
+  const takenPieces: Uint8Array[] = [];
   const copies: Buffer[] = [];
   for (let i = 0; i < 500; i++) {
     writer.push(`${i}`.repeat(1 + (i % 300)));
     if (i % 3 !== 0) continue;
-    for (const piece of writer.take()) {
-      taken.push(piece);
+    for (const piece of writer.takePieces()) {
+      takenPieces.push(piece);
       copies.push(Buffer.from(piece));
     }
   }
-  expect(Buffer.concat(taken).equals(Buffer.concat(copies))).toBe(true);
+  expect(Buffer.concat(takenPieces).equals(Buffer.concat(copies))).toBe(true);
 });
 
 test('a frame of exactly the maximum length is written, and a longer one is not', () => {
@@ -74,11 +74,11 @@ test('a frame of exactly the maximum length is written, and a longer one is not'
 });
 
 test('an oversized frame length stops the parsing, after the earlier frames are returned, and the remaining bytes are kept', () => {
-  const good = encodeFrames('a', 'b');
+  const validFrames = encodeFrames('a', 'b');
   const garbage = Buffer.from('GET / HTTP/1.1\r\n');
   const assembler = new FrameAssembler();
-  expect(assembler.push(Buffer.concat([good, garbage])).equals(good)).toBe(true);
-  expect(assembler.malformed).toBe(true);
+  expect(assembler.push(Buffer.concat([validFrames, garbage])).equals(validFrames)).toBe(true);
+  expect(assembler.isMalformed).toBe(true);
   expect(assembler.push(Buffer.from('\r\n')).length).toBe(0);
   expect(assembler.takeRemainder().toString()).toBe('GET / HTTP/1.1\r\n\r\n');
 });
@@ -140,11 +140,11 @@ test.each([
   ['text that is longer than its frame', [0, 0, 0, 0, 9, 0x22], 'truncated text'],
   ['no length', [0, 0, 0], 'truncated text'],
   ['bytes with a list', [0, 0, 0, 0, 14, ...Buffer.from('["message",[]]'), 7], 'not an object'],
-])('a binary frame is rejected for %s', (_name, content, why) => {
+])('a binary frame is rejected for %s', (_name, content, reason) => {
   const head = Buffer.from([0, 0, 0, content.length]);
   const read = () => new FrameReader().push(Buffer.concat([head, Buffer.from(content)]), () => true);
   expect(read).toThrow(WireError);
-  expect(read).toThrow(why);
+  expect(read).toThrow(reason);
 });
 
 test.each([
@@ -159,13 +159,16 @@ test.each([
   ['a request with a fraction', '["request",1.5,{}]', 'malformed request'],
   ['a reply without a body', '["reply",1]', 'malformed reply'],
   ['a message with extra elements', '["message",1,2]', 'malformed message'],
-])('the frame reader rejects %s', (_name, text, why) => {
-  const seen: Frame[] = [];
+])('the frame reader rejects %s', (_name, text, reason) => {
+  const seenFrames: Frame[] = [];
   const read = () =>
-    new FrameReader().push(encodeFrames(WELCOME_FRAME, text, WELCOME_FRAME), (frame) => seen.push(frame) > 0);
+    new FrameReader().push(
+      encodeFrames(WELCOME_FRAME, text, WELCOME_FRAME),
+      (frame) => seenFrames.push(frame) > 0,
+    );
   expect(read).toThrow(WireError);
-  expect(read).toThrow(why);
-  expect(seen).toEqual([{ kind: 'welcome' }, { kind: 'welcome' }]); // the valid frame before the error was delivered, once per call
+  expect(read).toThrow(reason);
+  expect(seenFrames).toEqual([{ kind: 'welcome' }, { kind: 'welcome' }]); // the valid frame before the error was delivered, once per call
 });
 
 test('the frame reader returns no frame after it is stopped', () => {

@@ -70,7 +70,7 @@ export class FrameWriter {
   #start = 0;
   #end = 0;
 
-  /** Number of bytes waiting for `take`. */
+  /** Number of bytes waiting for `takePieces`. */
   get size(): number {
     return this.#pieceBytes + this.#end - this.#start;
   }
@@ -98,13 +98,13 @@ export class FrameWriter {
     return true;
   }
 
-  /** Returns everything pushed since the last `take`, in order. The writer never overwrites the returned bytes. */
-  take(): readonly Uint8Array[] {
+  /** Returns everything pushed since the last `takePieces`, in order. The writer never overwrites the returned bytes. */
+  takePieces(): readonly Uint8Array[] {
     this.#endPiece();
-    const taken = this.#pieces;
+    const takenPieces = this.#pieces;
     this.#pieces = [];
     this.#pieceBytes = 0;
-    return taken;
+    return takenPieces;
   }
 
   /** Completes a frame whose first `length` content bytes are already in the slab, followed by `rest`. */
@@ -147,7 +147,7 @@ export class FrameAssembler {
   }
 
   /** True if the stream is raw or a length exceeded `MAX_FRAME_BYTES`. `push` then returns nothing; use `takeRemainder`. */
-  get malformed(): boolean {
+  get isMalformed(): boolean {
     return this.#isMalformed;
   }
 
@@ -207,8 +207,8 @@ export class FrameAssembler {
 
 /** Concatenates pieces, without copying if there is only one. */
 export function concatenateFrames(pieces: readonly Buffer[]): Buffer {
-  const [only] = pieces;
-  return pieces.length > 1 ? Buffer.concat(pieces) : (only ?? EMPTY_BUFFER);
+  const [firstPiece] = pieces;
+  return pieces.length > 1 ? Buffer.concat(pieces) : (firstPiece ?? EMPTY_BUFFER);
 }
 
 /** Writes the pieces in one batch. Returns false if the caller should wait for 'drain'. */
@@ -265,10 +265,10 @@ function frameTexts(run: Buffer, from: number): Buffer[] {
 export function readStrippedFrame(
   run: Buffer,
   start: number,
-): { readonly text: string; readonly bytes: number | undefined; readonly next: number } {
+): { readonly text: string; readonly bytes: number | undefined; readonly nextOffset: number } {
   const end = frameEnd(run, start);
   const text = textEnd(run, start, end);
   const isText = run[start + HEADER_SIZE] !== BINARY_FRAME_MARKER;
   const from = start + HEADER_SIZE + (isText ? 0 : PREAMBLE_SIZE);
-  return { text: run.toString('utf8', from, text), bytes: isText ? undefined : end - text, next: text };
+  return { text: run.toString('utf8', from, text), bytes: isText ? undefined : end - text, nextOffset: text };
 }

@@ -7,28 +7,30 @@ import * as wire from './wire.ts';
 const encodeFrames = (...payloads: readonly Payload[]): Buffer => {
   const writer = new FrameWriter();
   for (const payload of payloads) writer.push(payload);
-  return Buffer.concat(writer.take());
+  return Buffer.concat(writer.takePieces());
 };
 const splitIntoChunks = (run: Buffer, size: number): Buffer[] =>
   Array.from({ length: Math.ceil(run.length / size) }, (_, at) => run.subarray(at * size, (at + 1) * size));
-const takeMessages = (kept: MessageRecorder): unknown[] =>
-  [...decodeMessages(kept.take())].map(({ message }) => JSON.parse(message) as unknown);
+const takeMessages = (messageRecorder: MessageRecorder): unknown[] =>
+  [...decodeMessages(messageRecorder.takeLog())].map(({ message }) => JSON.parse(message) as unknown);
 
 test('messages are recorded with their endpoints, delivery status and times, but handshakes are not', () => {
-  const kept = new MessageRecorder();
-  const [there, back, between] = [
+  const messageRecorder = new MessageRecorder();
+  const [requestLink, replyLink, peerLink] = [
     { from: 'clients', to: 'n1' },
     { from: 'n1', to: 'clients' },
     { from: 'n1', to: 'n2' },
-  ].map((link) => kept.add(link)) as [number, number, number];
-  kept.record(there, 'ok', 1, 2, [
+  ].map((link) => messageRecorder.add(link)) as [number, number, number];
+  messageRecorder.record(requestLink, 'ok', 1, 2, [
     encodeFrames(wire.helloFrame('clients', 'x'), wire.requestFrame(wire.requestId(5, 3), 'a')),
   ]);
-  kept.record(between, 'cut', 3, 4, [encodeFrames(wire.messageFrame({ f: 'é' }), wire.messageFrame(null))]);
-  kept.record(back, 'ok', 5, 6, [
+  messageRecorder.record(peerLink, 'cut', 3, 4, [
+    encodeFrames(wire.messageFrame({ f: 'é' }), wire.messageFrame(null)),
+  ]);
+  messageRecorder.record(replyLink, 'ok', 5, 6, [
     encodeFrames(wire.WELCOME_FRAME, wire.replyFrame(wire.requestId(5, 3), ['b', 1])),
   ]);
-  const all = [...decodeMessages(kept.take())].map(({ sent, at, message, ...rest }) => ({
+  const all = [...decodeMessages(messageRecorder.takeLog())].map(({ sent, at, message, ...rest }) => ({
     ...rest,
     sent: Math.round(sent),
     at: Math.round(at),
@@ -52,29 +54,34 @@ test.each([1_000_000, 70_000, 6])(
       { f: 'none', bytes: new Uint8Array(0) },
       { f: 'long', text: 'x'.repeat(100_000) },
     ];
-    const kept = new MessageRecorder();
-    const link = kept.add({ from: 'n1', to: 'n2' });
+    const messageRecorder = new MessageRecorder();
+    const link = messageRecorder.add({ from: 'n1', to: 'n2' });
     const [large, ...others] = bodies.map((body) => encodeFrames(wire.messageFrame(body)));
     // Pass the frames as the proxy does: only the first frame spans several buffers.
     const pieces = splitIntoChunks(large!, size);
-    kept.record(link, 'ok', 0, 0, [...pieces.slice(0, -1), Buffer.concat([pieces.at(-1)!, ...others])]);
+    messageRecorder.record(link, 'ok', 0, 0, [
+      ...pieces.slice(0, -1),
+      Buffer.concat([pieces.at(-1)!, ...others]),
+    ]);
     const lengths = bodies.map((body) => {
       const { bytes, ...rest } = body as { bytes?: Uint8Array };
       return { src: 'n1', dest: 'n2', body: { ...rest, ...(bytes && { bytes: bytes.length }) } };
     });
-    expect(takeMessages(kept)).toEqual(lengths);
+    expect(takeMessages(messageRecorder)).toEqual(lengths);
   },
 );
 
 test('the message log keeps only the latest messages, up to its limit', () => {
-  const kept = new MessageRecorder();
-  const link = kept.add({ from: 'n1', to: 'n2' });
+  const messageRecorder = new MessageRecorder();
+  const link = messageRecorder.add({ from: 'n1', to: 'n2' });
   const text = 'x'.repeat(100_000);
   for (let number = 0; number < 400; number++)
-    kept.record(link, 'ok', 0, 0, [encodeFrames(wire.messageFrame([number, text]))]);
-  const numbers = takeMessages(kept).map((message) => (message as { body: [number, string] }).body[0]);
+    messageRecorder.record(link, 'ok', 0, 0, [encodeFrames(wire.messageFrame([number, text]))]);
+  const numbers = takeMessages(messageRecorder).map(
+    (message) => (message as { body: [number, string] }).body[0],
+  );
   expect(numbers.length).toBeGreaterThan(80);
   expect(numbers.length).toBeLessThan(170);
   expect(numbers).toEqual(numbers.map((_, at) => 400 - numbers.length + at));
-  expect(takeMessages(kept)).toEqual([]);
+  expect(takeMessages(messageRecorder)).toEqual([]);
 });

@@ -21,7 +21,7 @@ export interface EncodedMessageLog {
   /** The two message buffers, the older one first. */
   readonly halves: readonly Uint8Array<ArrayBuffer>[];
   readonly links: readonly Link[];
-  /** Result of `beginning()` in the proxy thread. */
+  /** Result of `timeOrigin()` in the proxy thread. */
   readonly beginning: number;
 }
 
@@ -73,7 +73,7 @@ export class MessageRecorder {
   }
 
   /** Returns all records for transfer to another thread, and resets the buffers. */
-  take(): EncodedMessageLog {
+  takeLog(): EncodedMessageLog {
     const halves = [this.#olderBuffer, this.#newerBuffer].map(({ bytes, end }) => bytes.subarray(0, end));
     this.#olderBuffer = { bytes: Buffer.alloc(0), end: 0 };
     this.#newerBuffer = { bytes: Buffer.alloc(0), end: 0 };
@@ -91,9 +91,9 @@ export class MessageRecorder {
 export function* decodeMessages({
   halves,
   links,
-  beginning: theirs,
+  beginning: proxyTimeOrigin,
 }: EncodedMessageLog): Generator<ObservedMessage> {
-  const shift = theirs - timeOrigin();
+  const shift = proxyTimeOrigin - timeOrigin();
   for (const { buffer, byteOffset, length } of halves) {
     const half = Buffer.from(buffer, byteOffset, length);
     for (let at = 0; at < half.length;) {
@@ -102,17 +102,17 @@ export function* decodeMessages({
       const times = { sent: half.readDoubleLE(at + 8) + shift, at: half.readDoubleLE(at + 16) + shift };
       const end = at + HEADER_SIZE + half.readUInt32LE(at);
       for (at += HEADER_SIZE; at < end;) {
-        const { text, bytes, next } = readStrippedFrame(half, at);
-        at = next;
-        const said = frameBody(text);
-        if (said === undefined) continue;
-        const client = `c${said.process}`;
+        const { text, bytes, nextOffset } = readStrippedFrame(half, at);
+        at = nextOffset;
+        const parsedBody = frameBody(text);
+        if (parsedBody === undefined) continue;
+        const client = `c${parsedBody.process}`;
         const [src, dest] = [from === CLIENTS ? client : from, to === CLIENTS ? client : to];
-        const body = bytes === undefined ? said.body : replaceBytesWithLength(said.body, bytes);
+        const body = bytes === undefined ? parsedBody.body : replaceBytesWithLength(parsedBody.body, bytes);
         yield {
           fate,
           ...times,
-          process: said.process,
+          process: parsedBody.process,
           message: `{"src":"${src}","dest":"${dest}","body":${body}}`,
         };
       }

@@ -18,7 +18,7 @@ const linkBToA: Link = { from: 'b', to: 'a' };
 class ConnectionEnd {
   readonly frames: string[] = [];
   bytes = 0;
-  ended: 'no' | 'fin' | 'reset' = 'no';
+  endKind: 'no' | 'fin' | 'reset' = 'no';
   readonly socket: Socket;
   readonly #assembler = new FrameAssembler();
 
@@ -31,13 +31,13 @@ class ConnectionEnd {
         this.frames.push(run.toString('utf8', start + HEADER_SIZE, frameEnd(run, start)));
       }
     });
-    socket.on('end', () => (this.ended = 'fin'));
-    socket.on('error', () => (this.ended = 'reset'));
+    socket.on('end', () => (this.endKind = 'fin'));
+    socket.on('error', () => (this.endKind = 'reset'));
   }
 
   /** True if the bytes received so far consist of complete frames. */
-  get aligned(): boolean {
-    return !this.#assembler.malformed && this.#assembler.bufferedBytes === 0;
+  get isAtFrameBoundary(): boolean {
+    return !this.#assembler.isMalformed && this.#assembler.bufferedBytes === 0;
   }
 
   send(...texts: string[]): void {
@@ -48,7 +48,7 @@ class ConnectionEnd {
 const encodeFrames = (...texts: string[]): Buffer => {
   const writer = new FrameWriter();
   for (const text of texts) writer.push(text);
-  return Buffer.concat(writer.take());
+  return Buffer.concat(writer.takePieces());
 };
 const sizeOf = (...texts: string[]) => encodeFrames(...texts).length;
 
@@ -85,15 +85,18 @@ async function dial(from: string, to: string): Promise<ConnectionEnd> {
 }
 
 /** Opens a connection and sends one frame in each direction. */
-async function openConnection(from = 'a', to = 'b'): Promise<{ near: ConnectionEnd; far: ConnectionEnd }> {
+async function openConnection(
+  from = 'a',
+  to = 'b',
+): Promise<{ clientEnd: ConnectionEnd; serverEnd: ConnectionEnd }> {
   const before = acceptedByNode[to]!.length;
-  const near = await dial(from, to);
-  near.send('hello');
+  const clientEnd = await dial(from, to);
+  clientEnd.send('hello');
   await expect.poll(() => acceptedByNode[to]![before]?.frames).toEqual(['hello']);
-  const far = acceptedByNode[to]![before]!;
-  far.send('welcome');
-  await expect.poll(() => near.frames).toEqual(['welcome']);
-  return { near, far };
+  const serverEnd = acceptedByNode[to]![before]!;
+  serverEnd.send('welcome');
+  await expect.poll(() => clientEnd.frames).toEqual(['welcome']);
+  return { clientEnd, serverEnd };
 }
 
 const cutLinks = (links: readonly Link[], mode: CutMode) => proxy.sendCommand({ kind: 'cut', links, mode });
@@ -108,7 +111,7 @@ beforeEach(async () => {
   connectionEnds = [];
   acceptedByNode = {};
   proxy = new LinkProxy({ nodes: ['a', 'b', 'c'], seed: 1 });
-  await proxy.ready();
+  await proxy.waitUntilReady();
   await Promise.all(['a', 'b', 'c'].map(listen));
 });
 afterEach(async () => {
@@ -118,52 +121,52 @@ afterEach(async () => {
 });
 
 test('an open link forwards and counts traffic in both directions', async () => {
-  const { near, far } = await openConnection();
-  near.send('one', 'two');
-  far.send('back');
-  await expect.poll(() => far.frames).toEqual(['hello', 'one', 'two']);
-  await expect.poll(() => near.frames).toEqual(['welcome', 'back']);
+  const { clientEnd, serverEnd } = await openConnection();
+  clientEnd.send('one', 'two');
+  serverEnd.send('back');
+  await expect.poll(() => serverEnd.frames).toEqual(['hello', 'one', 'two']);
+  await expect.poll(() => clientEnd.frames).toEqual(['welcome', 'back']);
   const forth = sizeOf('hello', 'one', 'two');
-  const back = sizeOf('welcome', 'back');
+  const replyBytes = sizeOf('welcome', 'back');
   expect(await countersOf(linkAToB)).toEqual({ offered: forth, delivered: forth, mangled: 0 });
-  expect(await countersOf(linkBToA)).toEqual({ offered: back, delivered: back, mangled: 0 });
+  expect(await countersOf(linkBToA)).toEqual({ offered: replyBytes, delivered: replyBytes, mangled: 0 });
   expect(await countersOf({ from: 'a', to: 'c' })).toEqual({ offered: 0, delivered: 0, mangled: 0 });
 });
 
 test('the proxy delivers a message frame whole even if it is sent in pieces', async () => {
-  const { near, far } = await openConnection();
+  const { clientEnd, serverEnd } = await openConnection();
   const bytes = encodeFrames('x'.repeat(300_000));
   for (let at = 0; at < bytes.length; at += 70_001) {
-    near.socket.write(bytes.subarray(at, at + 70_001));
+    clientEnd.socket.write(bytes.subarray(at, at + 70_001));
     await new Promise(setImmediate);
   }
-  await expect.poll(() => far.frames.length).toBe(2);
-  expect(far.frames[1]).toHaveLength(300_000);
+  await expect.poll(() => serverEnd.frames.length).toBe(2);
+  expect(serverEnd.frames[1]).toHaveLength(300_000);
 });
 
 test('the proxy forwards a raw byte stream unchanged', async () => {
-  const near = await dial('a', 'b');
-  near.socket.write('GET / HTTP/1.1\r\n');
+  const clientEnd = await dial('a', 'b');
+  clientEnd.socket.write('GET / HTTP/1.1\r\n');
   await expect.poll(() => acceptedByNode['b']![0]?.bytes).toBe(16);
-  near.socket.write('\r\n');
+  clientEnd.socket.write('\r\n');
   await expect.poll(() => acceptedByNode['b']![0]?.bytes).toBe(18);
 });
 
 test('the proxy forwards a FIN, and keeps the other direction open', async () => {
-  const { near, far } = await openConnection();
-  near.socket.end(encodeFrames('last'));
-  await expect.poll(() => far.ended).toBe('fin');
-  expect(far.frames).toEqual(['hello', 'last']);
-  far.socket.end(encodeFrames('really'));
-  await expect.poll(() => near.ended).toBe('fin');
-  expect(near.frames).toEqual(['welcome', 'really']);
+  const { clientEnd, serverEnd } = await openConnection();
+  clientEnd.socket.end(encodeFrames('last'));
+  await expect.poll(() => serverEnd.endKind).toBe('fin');
+  expect(serverEnd.frames).toEqual(['hello', 'last']);
+  serverEnd.socket.end(encodeFrames('really'));
+  await expect.poll(() => clientEnd.endKind).toBe('fin');
+  expect(clientEnd.frames).toEqual(['welcome', 'really']);
 });
 
 describe('a node that is down', () => {
   test('a connection to a node that is down is reset', async () => {
     await proxy.sendCommand({ kind: 'address', node: 'b', address: null });
-    const near = await dial('a', 'b');
-    await expect.poll(() => near.ended).toBe('reset');
+    const clientEnd = await dial('a', 'b');
+    await expect.poll(() => clientEnd.endKind).toBe('reset');
     expect(acceptedByNode['b']).toEqual([]);
   });
 
@@ -173,51 +176,57 @@ describe('a node that is down', () => {
       node: 'b',
       address: { host: '127.0.0.1', port: await closedPort() },
     });
-    const near = await dial('a', 'b');
-    await expect.poll(() => near.ended).toBe('reset');
+    const clientEnd = await dial('a', 'b');
+    await expect.poll(() => clientEnd.endKind).toBe('reset');
   });
 
-  test('a restarted node is reached at its new address', async () => {
+  test('the proxy forwards connections to the new address of a restarted node', async () => {
     await proxy.sendCommand({ kind: 'address', node: 'b', address: null });
     await listen('b');
-    const { far } = await openConnection();
-    expect(far.frames).toEqual(['hello']);
+    const { serverEnd } = await openConnection();
+    expect(serverEnd.frames).toEqual(['hello']);
   });
 
   test('the connection reset for a node that is down is not delivered over a cut link', async () => {
     await proxy.sendCommand({ kind: 'address', node: 'b', address: null });
     await cutLinks([linkBToA], 'stall');
-    const near = await dial('a', 'b');
-    near.send('hello');
+    const clientEnd = await dial('a', 'b');
+    clientEnd.send('hello');
     await openConnection('a', 'c'); // once this later exchange is over, the proxy thread has handled the first connection
-    expect(near.ended).toBe('no');
+    expect(clientEnd.endKind).toBe('no');
     await healLinks([linkBToA]);
-    await expect.poll(() => near.ended).toBe('reset');
+    await expect.poll(() => clientEnd.endKind).toBe('reset');
   });
 });
 
 test('the proxy records whether each message was delivered', async () => {
-  const { near, far } = await openConnection();
-  const say = (text: string): string => JSON.stringify(['message', text]);
-  near.send(say('one'));
-  await expect.poll(() => far.frames.length).toBe(2);
+  const { clientEnd, serverEnd } = await openConnection();
+  const messageJson = (text: string): string => JSON.stringify(['message', text]);
+  clientEnd.send(messageJson('one'));
+  await expect.poll(() => serverEnd.frames.length).toBe(2);
   await cutLinks([linkAToB], 'stall');
   const { offered: before } = await countersOf(linkAToB);
-  near.send(say('held'), say('too'));
-  await waitForBytesRead(linkAToB, before + sizeOf(say('held'), say('too')));
+  clientEnd.send(messageJson('held'), messageJson('too'));
+  await waitForBytesRead(linkAToB, before + sizeOf(messageJson('held'), messageJson('too')));
   await cutLinks([linkAToB], 'discard');
-  near.send(say('cut'));
-  await waitForBytesRead(linkAToB, before + sizeOf(say('held'), say('too'), say('cut')));
+  clientEnd.send(messageJson('cut'));
+  await waitForBytesRead(
+    linkAToB,
+    before + sizeOf(messageJson('held'), messageJson('too'), messageJson('cut')),
+  );
   await healLinks([linkAToB]);
   await proxy.sendCommand({ kind: 'shape', links: [linkAToB], shape: { delay: 0, jitter: 0, loss: 1 } });
-  near.send(say('lost'));
-  await waitForBytesRead(linkAToB, before + sizeOf(say('held'), say('too'), say('cut'), say('lost')));
-  const told = [...(await proxy.messages())].map(({ fate, message, sent, at }) => {
+  clientEnd.send(messageJson('lost'));
+  await waitForBytesRead(
+    linkAToB,
+    before + sizeOf(messageJson('held'), messageJson('too'), messageJson('cut'), messageJson('lost')),
+  );
+  const recordedMessages = [...(await proxy.messages())].map(({ fate, message, sent, at }) => {
     expect(sent).toBeLessThanOrEqual(at);
     expect(at).toBeLessThanOrEqual(performance.now());
     return [fate, (JSON.parse(message) as { body: string }).body];
   });
-  expect(told).toEqual([
+  expect(recordedMessages).toEqual([
     ['ok', 'one'],
     ['cut', 'held'],
     ['cut', 'too'],
@@ -228,45 +237,45 @@ test('the proxy records whether each message was delivered', async () => {
 
 describe('the cut mode stall', () => {
   test('a link stalled in one direction buffers only that direction, and delivers everything in order when healed', async () => {
-    const { near, far } = await openConnection();
+    const { clientEnd, serverEnd } = await openConnection();
     await cutLinks([linkAToB], 'stall');
     const before = await countersOf(linkAToB);
     const numbers = Array.from({ length: 100 }, (_, i) => `${i}`);
-    for (const number of numbers) near.send(number);
+    for (const number of numbers) clientEnd.send(number);
     await waitForBytesRead(linkAToB, before.offered + sizeOf(...numbers));
-    far.send('against the cut');
-    await expect.poll(() => near.frames).toEqual(['welcome', 'against the cut']);
+    serverEnd.send('against the cut');
+    await expect.poll(() => clientEnd.frames).toEqual(['welcome', 'against the cut']);
     expect((await countersOf(linkAToB)).delivered).toBe(before.delivered);
-    expect(far.frames).toEqual(['hello']);
+    expect(serverEnd.frames).toEqual(['hello']);
     await healLinks([linkAToB]);
-    await expect.poll(() => far.frames).toEqual(['hello', ...numbers]);
+    await expect.poll(() => serverEnd.frames).toEqual(['hello', ...numbers]);
   });
 
   test('a stalled link also buffers data that flows towards the connecting side', async () => {
-    const { near, far } = await openConnection();
+    const { clientEnd, serverEnd } = await openConnection();
     await cutLinks([linkBToA], 'stall');
     const before = await countersOf(linkBToA);
-    far.send('answer');
+    serverEnd.send('answer');
     await waitForBytesRead(linkBToA, before.offered + sizeOf('answer'));
-    near.send('question');
-    await expect.poll(() => far.frames).toEqual(['hello', 'question']);
+    clientEnd.send('question');
+    await expect.poll(() => serverEnd.frames).toEqual(['hello', 'question']);
     expect((await countersOf(linkBToA)).delivered).toBe(before.delivered);
-    expect(near.frames).toEqual(['welcome']);
+    expect(clientEnd.frames).toEqual(['welcome']);
     await healLinks([linkBToA]);
-    await expect.poll(() => near.frames).toEqual(['welcome', 'answer']);
+    await expect.poll(() => clientEnd.frames).toEqual(['welcome', 'answer']);
   });
 
   test('stalling the link between two nodes does not affect other links', async () => {
     await cutLinks([linkAToB, linkBToA], 'stall');
-    const { far } = await openConnection('a', 'c');
-    expect(far.frames).toEqual(['hello']);
-    expect((await openConnection(CLIENTS, 'b')).far.frames).toEqual(['hello']);
+    const { serverEnd } = await openConnection('a', 'c');
+    expect(serverEnd.frames).toEqual(['hello']);
+    expect((await openConnection(CLIENTS, 'b')).serverEnd.frames).toEqual(['hello']);
   });
 
   test('a stalled link holds back new connections and their data until it is healed', async () => {
     await cutLinks([linkAToB], 'stall');
-    const near = await dial('a', 'b');
-    near.send('hello', 'one');
+    const clientEnd = await dial('a', 'b');
+    clientEnd.send('hello', 'one');
     await waitForBytesRead(linkAToB, sizeOf('hello', 'one'));
     expect(acceptedByNode['b']).toEqual([]);
     await healLinks([linkAToB]);
@@ -275,92 +284,92 @@ describe('the cut mode stall', () => {
 
   test('a stalled link still delivers the data of a client that gave up, once it is healed', async () => {
     await cutLinks([linkAToB], 'stall');
-    const near = await dial('a', 'b');
-    near.socket.end(encodeFrames('hello', 'last words'));
+    const clientEnd = await dial('a', 'b');
+    clientEnd.socket.end(encodeFrames('hello', 'last words'));
     await waitForBytesRead(linkAToB, sizeOf('hello', 'last words'));
     await healLinks([linkAToB]);
-    await expect.poll(() => acceptedByNode['b']![0]?.ended).toBe('fin');
+    await expect.poll(() => acceptedByNode['b']![0]?.endKind).toBe('fin');
     expect(acceptedByNode['b']![0]?.frames).toEqual(['hello', 'last words']);
   });
 
   test('a stalled link holds back the close of a connection until it is healed', async () => {
-    const { near, far } = await openConnection();
+    const { clientEnd, serverEnd } = await openConnection();
     await cutLinks([linkAToB], 'stall');
-    near.socket.end(encodeFrames('last'));
+    clientEnd.socket.end(encodeFrames('last'));
     await waitForBytesRead(linkAToB, sizeOf('hello', 'last'));
-    far.send('ping');
-    await expect.poll(() => near.frames).toEqual(['welcome', 'ping']);
-    expect([far.ended, far.frames]).toEqual(['no', ['hello']]);
+    serverEnd.send('ping');
+    await expect.poll(() => clientEnd.frames).toEqual(['welcome', 'ping']);
+    expect([serverEnd.endKind, serverEnd.frames]).toEqual(['no', ['hello']]);
     await healLinks([linkAToB]);
-    await expect.poll(() => far.ended).toBe('fin');
-    expect(far.frames).toEqual(['hello', 'last']);
+    await expect.poll(() => serverEnd.endKind).toBe('fin');
+    expect(serverEnd.frames).toEqual(['hello', 'last']);
   });
 
   test('a stalled link also holds back a partially sent frame', async () => {
-    const { near, far } = await openConnection();
+    const { clientEnd, serverEnd } = await openConnection();
     const bytes = encodeFrames('in two halves');
-    near.socket.write(bytes.subarray(0, 7));
+    clientEnd.socket.write(bytes.subarray(0, 7));
     await waitForBytesRead(linkAToB, sizeOf('hello') + 7);
     await cutLinks([linkAToB], 'stall');
-    near.socket.write(bytes.subarray(7));
+    clientEnd.socket.write(bytes.subarray(7));
     await waitForBytesRead(linkAToB, sizeOf('hello', 'in two halves'));
-    expect(far.frames).toEqual(['hello']);
+    expect(serverEnd.frames).toEqual(['hello']);
     await healLinks([linkAToB]);
-    await expect.poll(() => far.frames).toEqual(['hello', 'in two halves']);
+    await expect.poll(() => serverEnd.frames).toEqual(['hello', 'in two halves']);
   });
 
   test(
     'a stalled link with a full buffer applies backpressure to the sender and loses nothing',
     { tags: ['deep'] },
     async () => {
-      const { near, far } = await openConnection();
+      const { clientEnd, serverEnd } = await openConnection();
       await cutLinks([linkAToB], 'stall');
       const count = 400;
       const chunk = 'x'.repeat(100_000);
-      for (let i = 0; i < count; i++) near.send(`${i} ${chunk}`);
+      for (let i = 0; i < count; i++) clientEnd.send(`${i} ${chunk}`);
       await waitForBytesRead(linkAToB, 256 * 1024);
-      await expect.poll(() => near.socket.writableLength).toBeGreaterThan(count * 50_000);
+      await expect.poll(() => clientEnd.socket.writableLength).toBeGreaterThan(count * 50_000);
       expect((await countersOf(linkAToB)).offered).toBeLessThan(1024 * 1024);
       await healLinks([linkAToB]);
-      await expect.poll(() => far.frames.length).toBe(count + 1);
-      expect(far.frames.slice(1).map((frame) => parseInt(frame))).toEqual([...Array(count).keys()]);
+      await expect.poll(() => serverEnd.frames.length).toBe(count + 1);
+      expect(serverEnd.frames.slice(1).map((frame) => parseInt(frame))).toEqual([...Array(count).keys()]);
     },
   );
 
   test('the proxy keeps working if both ends of a stalled connection close', async () => {
-    const { near, far } = await openConnection();
+    const { clientEnd, serverEnd } = await openConnection();
     await cutLinks([linkAToB, linkBToA], 'stall');
-    near.send('x');
+    clientEnd.send('x');
     await waitForBytesRead(linkAToB, sizeOf('hello', 'x'));
-    near.socket.resetAndDestroy();
-    far.socket.resetAndDestroy();
+    clientEnd.socket.resetAndDestroy();
+    serverEnd.socket.resetAndDestroy();
     await healLinks([linkAToB, linkBToA]);
-    const again = await openConnection();
-    expect(again.far.frames).toEqual(['hello']);
+    const secondConnection = await openConnection();
+    expect(secondConnection.serverEnd.frames).toEqual(['hello']);
   });
 });
 
 describe('the cut mode reset', () => {
   test("a partition in reset mode ends the link's connections and refuses new ones", async () => {
-    const { near, far } = await openConnection();
+    const { clientEnd, serverEnd } = await openConnection();
     await cutLinks([linkAToB], 'reset');
-    await expect.poll(() => [near.ended, far.ended]).toEqual(['reset', 'reset']);
-    const late = await dial('a', 'b');
-    await expect.poll(() => late.ended).toBe('reset');
+    await expect.poll(() => [clientEnd.endKind, serverEnd.endKind]).toEqual(['reset', 'reset']);
+    const lateClient = await dial('a', 'b');
+    await expect.poll(() => lateClient.endKind).toBe('reset');
     expect(acceptedByNode['b']).toHaveLength(1);
     await healLinks([linkAToB]);
-    expect((await openConnection()).far.frames).toEqual(['hello']);
+    expect((await openConnection()).serverEnd.frames).toEqual(['hello']);
   });
 
   test('after a one-way partition in reset mode, a connection from the other side survives until data flows in the cut direction', async () => {
-    const near = await dial('b', 'a');
-    near.send('hello');
+    const clientEnd = await dial('b', 'a');
+    clientEnd.send('hello');
     await expect.poll(() => acceptedByNode['a']![0]?.frames).toEqual(['hello']);
     await cutLinks([linkAToB], 'reset');
-    near.send('still here');
+    clientEnd.send('still here');
     await expect.poll(() => acceptedByNode['a']![0]?.frames).toEqual(['hello', 'still here']);
     acceptedByNode['a']![0]!.send('back');
-    await expect.poll(() => near.ended).toBe('reset');
+    await expect.poll(() => clientEnd.endKind).toBe('reset');
     expect((await countersOf(linkAToB)).delivered).toBe(0);
   });
 
@@ -369,9 +378,9 @@ describe('the cut mode reset', () => {
     { tags: ['deep'] },
     async () => {
       for (let i = 0; i < 40; i++) {
-        const { near, far } = await openConnection();
-        near.socket.end();
-        far.socket.end();
+        const { clientEnd, serverEnd } = await openConnection();
+        clientEnd.socket.end();
+        serverEnd.socket.end();
         if (i % 2 === 0) await new Promise(setImmediate);
         await cutLinks([linkAToB], 'reset');
         await healLinks([linkAToB]);
@@ -381,73 +390,75 @@ describe('the cut mode reset', () => {
   );
 
   test('a partition in reset mode closes stalled connections', async () => {
-    const { near, far } = await openConnection();
+    const { clientEnd, serverEnd } = await openConnection();
     await cutLinks([linkAToB], 'stall');
-    const held = await dial('a', 'b');
+    const stalledClient = await dial('a', 'b');
     await cutLinks([linkAToB], 'reset');
-    await expect.poll(() => [near.ended, far.ended, held.ended]).toEqual(['reset', 'reset', 'reset']);
+    await expect
+      .poll(() => [clientEnd.endKind, serverEnd.endKind, stalledClient.endKind])
+      .toEqual(['reset', 'reset', 'reset']);
   });
 });
 
 describe('the cut mode discard', () => {
   test('a partition in discard mode permanently drops whole messages in one direction', async () => {
-    const { near, far } = await openConnection();
+    const { clientEnd, serverEnd } = await openConnection();
     await cutLinks([linkAToB], 'discard');
     const before = await countersOf(linkAToB);
-    near.send('lost', 'lost too');
+    clientEnd.send('lost', 'lost too');
     await waitForBytesRead(linkAToB, before.offered + sizeOf('lost', 'lost too'));
     expect((await countersOf(linkAToB)).delivered).toBe(before.delivered);
-    far.send('back');
-    await expect.poll(() => near.frames).toEqual(['welcome', 'back']);
+    serverEnd.send('back');
+    await expect.poll(() => clientEnd.frames).toEqual(['welcome', 'back']);
     await healLinks([linkAToB]);
-    near.send('kept');
-    await expect.poll(() => far.frames).toEqual(['hello', 'kept']);
+    clientEnd.send('kept');
+    await expect.poll(() => serverEnd.frames).toEqual(['hello', 'kept']);
   });
 
   test('a partition in discard mode keeps the handshake of a new connection, so that it works after the heal', async () => {
     await cutLinks([linkAToB, linkBToA], 'discard');
-    const near = await dial('a', 'b');
-    near.send('hello', 'lost');
+    const clientEnd = await dial('a', 'b');
+    clientEnd.send('hello', 'lost');
     await waitForBytesRead(linkAToB, sizeOf('hello', 'lost'));
     expect((await countersOf(linkAToB)).delivered).toBe(0);
     await healLinks([linkAToB, linkBToA]);
-    near.send('kept');
+    clientEnd.send('kept');
     await expect.poll(() => acceptedByNode['b']![0]?.frames).toEqual(['hello', 'kept']);
   });
 
   test('a partition in discard mode holds back the close of a connection until it is healed', async () => {
-    const { near, far } = await openConnection();
+    const { clientEnd, serverEnd } = await openConnection();
     await cutLinks([linkAToB], 'discard');
-    near.socket.end(encodeFrames('lost'));
+    clientEnd.socket.end(encodeFrames('lost'));
     await waitForBytesRead(linkAToB, sizeOf('hello', 'lost'));
-    far.send('ping');
-    await expect.poll(() => near.frames).toEqual(['welcome', 'ping']);
-    expect(far.ended).toBe('no');
+    serverEnd.send('ping');
+    await expect.poll(() => clientEnd.frames).toEqual(['welcome', 'ping']);
+    expect(serverEnd.endKind).toBe('no');
     await healLinks([linkAToB]);
-    await expect.poll(() => far.ended).toBe('fin');
-    expect(far.frames).toEqual(['hello']);
+    await expect.poll(() => serverEnd.endKind).toBe('fin');
+    expect(serverEnd.frames).toEqual(['hello']);
   });
 
   test('a partition in discard mode drops what a stalled or delayed link had buffered', async () => {
-    const { near, far } = await openConnection();
+    const { clientEnd, serverEnd } = await openConnection();
     await cutLinks([linkAToB], 'stall');
-    near.send('held');
+    clientEnd.send('held');
     await waitForBytesRead(linkAToB, sizeOf('hello', 'held'));
     await cutLinks([linkAToB], 'discard');
     await healLinks([linkAToB]);
-    near.send('kept');
-    await expect.poll(() => far.frames).toEqual(['hello', 'kept']);
+    clientEnd.send('kept');
+    await expect.poll(() => serverEnd.frames).toEqual(['hello', 'kept']);
   });
 
   test('a partition in discard mode drops only whole message frames, whenever it starts and ends', async () => {
-    const { near, far } = await openConnection();
+    const { clientEnd, serverEnd } = await openConnection();
     const sent = Array.from({ length: 200 }, (_, i) => `${i}:${'y'.repeat((i * 37) % 90)}`);
     const bytes = encodeFrames(...sent);
     let before = (await countersOf(linkAToB)).offered;
     let lossy = false;
     for (let at = 0; at < bytes.length;) {
       const piece = bytes.subarray(at, at + 1 + ((at * 31) % 400));
-      near.socket.write(piece);
+      clientEnd.socket.write(piece);
       at += piece.length;
       before += piece.length;
       await waitForBytesRead(linkAToB, before);
@@ -455,22 +466,22 @@ describe('the cut mode discard', () => {
       await (lossy ? cutLinks([linkAToB], 'discard') : healLinks([linkAToB]));
     }
     await healLinks([linkAToB]);
-    near.send('end');
-    await expect.poll(() => far.frames.at(-1)).toBe('end');
-    const arrived = far.frames.slice(1, -1);
-    expect(far.aligned).toBe(true);
+    clientEnd.send('end');
+    await expect.poll(() => serverEnd.frames.at(-1)).toBe('end');
+    const arrived = serverEnd.frames.slice(1, -1);
+    expect(serverEnd.isAtFrameBoundary).toBe(true);
     expect(arrived.length).toBeGreaterThan(20);
     expect(arrived.length).toBeLessThan(180);
     expect(sent.filter((frame) => arrived.includes(frame))).toEqual(arrived);
   });
 
   test('a partition in discard mode resets a raw byte stream, because dropping bytes would corrupt it', async () => {
-    const near = await dial('a', 'b');
-    near.socket.write('GET / HTTP/1.1\r\n');
+    const clientEnd = await dial('a', 'b');
+    clientEnd.socket.write('GET / HTTP/1.1\r\n');
     await expect.poll(() => acceptedByNode['b']![0]?.bytes).toBe(16);
     await cutLinks([linkAToB], 'discard');
-    near.socket.write('\r\n');
-    await expect.poll(() => near.ended).toBe('reset');
+    clientEnd.socket.write('\r\n');
+    await expect.poll(() => clientEnd.endKind).toBe('reset');
     expect(acceptedByNode['b']![0]?.bytes).toBe(16);
   });
 });
@@ -480,48 +491,48 @@ describe('delays', () => {
     proxy.sendCommand({ kind: 'shape', links: [link], shape: { delay, jitter } });
 
   test('a delay fault slows each message in one direction by at least the given time, and keeps the order', async () => {
-    const { near, far } = await openConnection();
+    const { clientEnd, serverEnd } = await openConnection();
     await shape(linkAToB, 60, 40);
     const arrivals: number[] = [];
-    far.socket.on('data', () => arrivals.push(performance.now()));
+    serverEnd.socket.on('data', () => arrivals.push(performance.now()));
     const start = performance.now();
     const sent = Array.from({ length: 50 }, (_, i) => `${i}`);
-    for (const frame of sent) near.send(frame);
-    await expect.poll(() => far.frames).toEqual(['hello', ...sent]);
+    for (const frame of sent) clientEnd.send(frame);
+    await expect.poll(() => serverEnd.frames).toEqual(['hello', ...sent]);
     expect(arrivals[0]! - start).toBeGreaterThanOrEqual(60);
-    const back = async (): Promise<number> => {
+    const timeReply = async (): Promise<number> => {
       const from = performance.now();
-      const arrived = new Promise((resolve) => near.socket.once('data', resolve));
-      far.send('fast');
+      const arrived = new Promise((resolve) => clientEnd.socket.once('data', resolve));
+      serverEnd.send('fast');
       await arrived;
       return performance.now() - from;
     };
     // Poll for a fast round trip: on a busy machine some are slow even without a delay.
-    await expect.poll(back).toBeLessThan(60);
+    await expect.poll(timeReply).toBeLessThan(60);
   });
 
   test('a delayed link delivers an unframed stream while the fault is active', async () => {
-    const near = await dial('a', 'b');
-    near.socket.write('GET / HTTP/1.1\r\n');
+    const clientEnd = await dial('a', 'b');
+    clientEnd.socket.write('GET / HTTP/1.1\r\n');
     await expect.poll(() => acceptedByNode['b']![0]?.bytes).toBe(16);
     await shape(linkAToB, 60, 0);
     const start = performance.now();
-    near.socket.write('\r\n');
+    clientEnd.socket.write('\r\n');
     await expect.poll(() => acceptedByNode['b']![0]?.bytes).toBe(18);
     expect(performance.now() - start).toBeGreaterThanOrEqual(60);
   });
 
   test('ending a delay fault flushes the messages in transit', async () => {
-    const { near, far } = await openConnection();
+    const { clientEnd, serverEnd } = await openConnection();
     await shape(linkAToB, 3_600_000, 0);
-    near.send('slow');
+    clientEnd.send('slow');
     await waitForBytesRead(linkAToB, sizeOf('hello', 'slow'));
     await proxy.sendCommand({ kind: 'shape', links: [linkAToB], shape: null });
-    near.send('fast');
-    await expect.poll(() => far.frames).toEqual(['hello', 'slow', 'fast']);
+    clientEnd.send('fast');
+    await expect.poll(() => serverEnd.frames).toEqual(['hello', 'slow', 'fast']);
   });
 
-  test('jitter reorders nothing, not even over several connections', () => {
+  test('jitter on a delayed link does not reorder messages, even across several connections', () => {
     const draws = [0.9, 0.1, 0.5, 0];
     const link = new DirectedLink('a', 'b', () => draws.shift() ?? 0);
     link.setShape({ delay: 10, jitter: 100 });
@@ -534,20 +545,20 @@ describe('delays', () => {
   });
 
   test('a delayed link that is cut delivers nothing until the heal, even after the delay has passed', async () => {
-    const { near, far } = await openConnection();
+    const { clientEnd, serverEnd } = await openConnection();
     const other = await openConnection('a', 'c');
     await shape(linkAToB, 3_600_000, 0);
-    near.send('x');
+    clientEnd.send('x');
     await waitForBytesRead(linkAToB, sizeOf('hello', 'x'));
     await cutLinks([linkAToB], 'stall');
     // Ending the delay makes the message due at once; a later message on another link shows that its time has passed.
     await proxy.sendCommand({ kind: 'shape', links: [linkAToB], shape: null });
     await shape({ from: 'a', to: 'c' }, 20, 0);
-    other.near.send('later');
-    await expect.poll(() => other.far.frames).toEqual(['hello', 'later']);
+    other.clientEnd.send('later');
+    await expect.poll(() => other.serverEnd.frames).toEqual(['hello', 'later']);
     expect((await countersOf(linkAToB)).delivered).toBe(sizeOf('hello'));
     await healLinks([linkAToB]);
-    await expect.poll(() => far.frames).toEqual(['hello', 'x']);
+    await expect.poll(() => serverEnd.frames).toEqual(['hello', 'x']);
   });
 });
 
@@ -579,73 +590,73 @@ describe('packet faults', { tags: ['deep'] }, () => {
     ];
     const link = new DirectedLink('a', 'b', () => draws.shift()!);
     link.setShape({ delay: 5, jitter: 0, loss: 0.1, duplicate: 0.1, reorder: 0.1 });
-    const inTime = { due: 5, heldBack: false };
+    const inTime = { dueTime: 5, mayBeOvertaken: false };
     expect(link.scheduleDeliveries(0)).toEqual([]);
     expect(link.scheduleDeliveries(0)).toEqual([inTime, inTime]);
-    expect(link.scheduleDeliveries(0)).toEqual([{ due: 60, heldBack: true }]);
+    expect(link.scheduleDeliveries(0)).toEqual([{ dueTime: 60, mayBeOvertaken: true }]);
     expect(link.scheduleDeliveries(0)).toEqual([inTime]);
-    expect(link.mangled).toBe(3);
+    expect(link.mangledCount).toBe(3);
     expect(draws).toEqual([]);
   });
 
-  test('lost messages are dropped, and the connection stays open', async () => {
-    const { near, far } = await openConnection();
+  test('packet loss on a proxied link drops messages and keeps the connection open', async () => {
+    const { clientEnd, serverEnd } = await openConnection();
     await mangle(linkAToB, { loss: 1 });
-    near.send(...sent);
+    clientEnd.send(...sent);
     await waitForBytesRead(linkAToB, sizeOf('hello', ...sent));
     expect((await countersOf(linkAToB)).mangled).toBe(200);
     await proxy.sendCommand({ kind: 'shape', links: [linkAToB], shape: null });
-    near.send('kept');
-    await expect.poll(() => far.frames).toEqual(['hello', 'kept']);
+    clientEnd.send('kept');
+    await expect.poll(() => serverEnd.frames).toEqual(['hello', 'kept']);
   });
 
   test('packet loss never drops a handshake', async () => {
     await mangle(linkAToB, { loss: 1 });
-    const near = await dial('a', 'b');
-    near.send('hello', 'lost');
+    const clientEnd = await dial('a', 'b');
+    clientEnd.send('hello', 'lost');
     await expect.poll(() => acceptedByNode['b']![0]?.frames).toEqual(['hello']);
   });
 
   test('packet loss drops about the requested fraction of messages', async () => {
-    const { near, far } = await openConnection();
+    const { clientEnd, serverEnd } = await openConnection();
     await mangle(linkAToB, { loss: 0.3 });
-    near.send(...sent);
+    clientEnd.send(...sent);
     await waitForBytesRead(linkAToB, sizeOf('hello', ...sent));
     const { mangled = 0 } = await countersOf(linkAToB);
     // 200 messages at a probability of 0.3, with a margin of five standard deviations. The seed is fixed.
     expect(mangled).toBeGreaterThan(28);
     expect(mangled).toBeLessThan(92);
     await proxy.sendCommand({ kind: 'shape', links: [linkAToB], shape: null });
-    near.send('last');
-    await expect.poll(() => far.frames.at(-1)).toBe('last');
-    expect(far.frames.length).toBe(202 - mangled);
-    expect(far.aligned).toBe(true);
+    clientEnd.send('last');
+    await expect.poll(() => serverEnd.frames.at(-1)).toBe('last');
+    expect(serverEnd.frames.length).toBe(202 - mangled);
+    expect(serverEnd.isAtFrameBoundary).toBe(true);
   });
 
   test('packet duplication delivers messages twice, except client requests', async () => {
-    const { near, far } = await openConnection();
+    const { clientEnd, serverEnd } = await openConnection();
     await mangle(linkAToB, { duplicate: 1 });
-    near.send('one', 'two');
-    await expect.poll(() => far.frames).toEqual(['hello', 'one', 'one', 'two', 'two']);
-    expect(await countersOf(linkAToB)).toMatchObject({ mangled: 2, delivered: sizeOf(...far.frames) });
+    clientEnd.send('one', 'two');
+    await expect.poll(() => serverEnd.frames).toEqual(['hello', 'one', 'one', 'two', 'two']);
+    expect(await countersOf(linkAToB)).toMatchObject({ mangled: 2, delivered: sizeOf(...serverEnd.frames) });
 
     const client = await openConnection(CLIENTS, 'a');
     await mangle({ from: CLIENTS, to: 'a' }, { duplicate: 1 });
     await mangle({ from: 'a', to: CLIENTS }, { duplicate: 1 });
-    client.near.send('request');
-    await expect.poll(() => client.far.frames.at(-1)).toBe('request');
-    client.far.send('reply');
-    await expect.poll(() => client.near.frames).toEqual(['welcome', 'reply', 'reply']);
-    expect(client.far.frames).toEqual(['hello', 'request']);
+    client.clientEnd.send('request');
+    await expect.poll(() => client.serverEnd.frames.at(-1)).toBe('request');
+    client.serverEnd.send('reply');
+    await expect.poll(() => client.clientEnd.frames).toEqual(['welcome', 'reply', 'reply']);
+    expect(client.serverEnd.frames).toEqual(['hello', 'request']);
   });
 
   test('packet reordering loses no message, and the FIN comes last', async () => {
-    const { near, far } = await openConnection();
+    const { clientEnd, serverEnd } = await openConnection();
     await mangle(linkAToB, { reorder: 0.2 });
-    near.send(...sent);
-    near.socket.end();
-    await expect.poll(() => far.ended).toBe('fin');
-    const arrived = far.frames.slice(1);
+    clientEnd.send(...sent);
+    clientEnd.socket.end();
+    await expect.poll(() => serverEnd.endKind).toBe('fin');
+    const arrived = serverEnd.frames.slice(1);
     expect(arrived).not.toEqual(sent);
     expect([...arrived].sort((a, b) => Number(a) - Number(b))).toEqual(sent);
     // The messages that were not held back stay in order.
@@ -656,34 +667,34 @@ describe('packet faults', { tags: ['deep'] }, () => {
 
   test('packet faults do not affect a proxied byte stream that has no message frames', async () => {
     await mangle(linkAToB, { loss: 1, duplicate: 1, reorder: 1 });
-    const near = await dial('a', 'b');
-    near.socket.write('GET / HTTP/1.1\r\n');
-    near.socket.write('Host: x\r\n');
+    const clientEnd = await dial('a', 'b');
+    clientEnd.socket.write('GET / HTTP/1.1\r\n');
+    clientEnd.socket.write('Host: x\r\n');
     await expect.poll(() => acceptedByNode['b']![0]?.bytes).toBe(25);
   });
 });
 
 describe('control commands', { tags: ['deep'] }, () => {
   test('a proxy command for an unknown link or node is rejected and changes nothing', async () => {
-    const { near, far } = await openConnection();
+    const { clientEnd, serverEnd } = await openConnection();
     await expect(cutLinks([linkAToB, { from: 'a', to: 'z' }], 'stall')).rejects.toThrow(
       'no link from a to z',
     );
     await expect(cutLinks([{ from: 'a', to: 'a' }], 'stall')).rejects.toThrow('no link from a to a');
-    near.send('through');
-    await expect.poll(() => far.frames).toEqual(['hello', 'through']);
+    clientEnd.send('through');
+    await expect.poll(() => serverEnd.frames).toEqual(['hello', 'through']);
   });
 
   test('the proxy acknowledges a control command promptly while traffic flows', async () => {
-    const { near, far } = await openConnection();
+    const { clientEnd, serverEnd } = await openConnection();
     let flowing = true;
     const flood = () => {
       if (!flowing) return;
-      near.send('z'.repeat(2000));
+      clientEnd.send('z'.repeat(2000));
       setImmediate(flood);
     };
     flood();
-    await expect.poll(() => far.frames.length).toBeGreaterThan(100);
+    await expect.poll(() => serverEnd.frames.length).toBeGreaterThan(100);
     const timeToCut = async (): Promise<number> => {
       const start = performance.now();
       await cutLinks([linkAToB], 'stall');
@@ -717,23 +728,26 @@ describe('proxy addresses', { tags: ['deep'] }, () => {
   beforeEach(async () => {
     await proxy.stop();
     port = (servers[1]!.address() as { port: number }).port;
-    const behind = '127.0.0.1';
-    const hosts = { a: { proxy: '127.99.0.10', behind }, b: { proxy: front, behind } };
+    const serverHost = '127.0.0.1';
+    const hosts = {
+      a: { proxy: '127.99.0.10', behind: serverHost },
+      b: { proxy: front, behind: serverHost },
+    };
     const marks = { a: 'OF=a', b: 'OF=b' };
     const proxyAddresses = { ports: [port], hosts, marks, watch: '127.99.0.99' };
     proxy = new LinkProxy({ nodes: ['a', 'b'], seed: 1, proxyAddresses });
-    await proxy.ready();
+    await proxy.waitUntilReady();
   });
   const clients: Link = { from: CLIENTS, to: 'b' };
 
   test('a proxy address forwards bytes, and holds them while the connecting side is cut off', async () => {
-    const near = connect({ host: front, port });
+    const clientSocket = connect({ host: front, port });
     // The first bytes of a PostgreSQL client. Its length field includes itself, so the data would never form a complete
     // frame.
-    near.write(Buffer.from([0, 0, 0, 8, 4, 210, 22, 47]));
+    clientSocket.write(Buffer.from([0, 0, 0, 8, 4, 210, 22, 47]));
     await expect.poll(() => acceptedByNode['b']?.[0]?.bytes).toBe(8);
     await cutLinks([clients], 'stall');
-    near.write('more');
+    clientSocket.write('more');
     await waitForBytesRead(clients, 12);
     expect(acceptedByNode['b']?.[0]?.bytes).toBe(8);
     const watch = connect({ host: front, port, localAddress: '127.99.0.99' });
@@ -741,7 +755,7 @@ describe('proxy addresses', { tags: ['deep'] }, () => {
     await expect.poll(() => acceptedByNode['b']?.[1]?.bytes).toBe(5);
     await healLinks([clients]);
     await expect.poll(() => acceptedByNode['b']?.[0]?.bytes).toBe(12);
-    near.destroy();
+    clientSocket.destroy();
     watch.destroy();
   });
 

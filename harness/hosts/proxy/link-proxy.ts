@@ -21,7 +21,7 @@ import type {
 export class LinkProxy {
   readonly #worker: Worker;
   readonly #peer: Peer<ProxyApi>;
-  readonly #ready: Promise<void>;
+  readonly #whenReady: Promise<void>;
   #entrances: readonly LinkListenAddress[] | undefined;
 
   constructor(options: ProxyOptions, onForeignConnection: (node: NodeId) => void = () => {}) {
@@ -36,19 +36,19 @@ export class LinkProxy {
       if (this.#entrances !== undefined) throw error;
     });
     this.#worker.on('exit', () => this.#peer.close(new Error('the link proxy has ended')));
-    this.#ready = this.#peer.call('listen').then((entrances) => void (this.#entrances = entrances));
-    this.#ready.catch(() => undefined); // callers of `ready` still get the rejection
+    this.#whenReady = this.#peer.call('listen').then((entrances) => void (this.#entrances = entrances));
+    this.#whenReady.catch(() => undefined); // callers of `waitUntilReady` still get the rejection
   }
 
   /** Resolves when the proxy accepts connections. */
-  ready(): Promise<void> {
-    return this.#ready;
+  waitUntilReady(): Promise<void> {
+    return this.#whenReady;
   }
 
   /** Returns the addresses that `from` connects to in order to reach each other node. */
   entrances(from: Endpoint): { readonly [node: NodeId]: Address } {
-    const own = (this.#entrances ?? []).filter((entrance) => entrance.from === from);
-    return Object.fromEntries(own.map(({ to, address }) => [to, address]));
+    const ownEntrances = (this.#entrances ?? []).filter((entrance) => entrance.from === from);
+    return Object.fromEntries(ownEntrances.map(({ to, address }) => [to, address]));
   }
 
   sendCommand(command: ProxyCommand): Promise<readonly LinkCounters[]> {

@@ -28,9 +28,9 @@ type PipeItem = { readonly bytes: Buffer; readonly handshake: boolean } | 'end' 
 interface QueuedItem {
   readonly item: PipeItem;
   readonly sentAt: number;
-  due: number;
+  dueTime: number;
   /** Whether later items may overtake this one. */
-  readonly heldBack: boolean;
+  readonly mayBeOvertaken: boolean;
 }
 
 export class Pipe {
@@ -44,7 +44,7 @@ export class Pipe {
   #head = 0;
   #queuedBytes = 0;
   #timer: NodeJS.Timeout | undefined;
-  #paused = false;
+  #isPaused = false;
   /** The sink's buffer is full. */
   #isSinkFull = false;
   #sawHandshake = false;
@@ -116,18 +116,18 @@ export class Pipe {
     this.#release();
   }
 
-  deliverBy(latest: number): void {
-    for (const queued of this.#queue) queued.due = Math.min(queued.due, latest);
+  capDeliveryTime(latest: number): void {
+    for (const queued of this.#queue) queued.dueTime = Math.min(queued.dueTime, latest);
     this.#release();
   }
 
   #onData(chunk: Buffer): void {
     if (this.#isDone) return;
-    this.#link.offered += chunk.length;
+    this.#link.offeredBytes += chunk.length;
     this.#hasUsedLink = true;
     const pieces = this.#assembler.pieces(chunk);
     if (pieces.length > 0) this.#forwardOrQueue(pieces);
-    if (this.#assembler.malformed) this.#forwardOrQueue([this.#assembler.takeRemainder()]);
+    if (this.#assembler.isMalformed) this.#forwardOrQueue([this.#assembler.takeRemainder()]);
     if (this.#link.mode === 'reset') this.#resetConnection();
   }
 
@@ -145,12 +145,12 @@ export class Pipe {
   #queueOrDiscard(run: Buffer): void {
     const now = performance.now();
     if (this.#link.mode === 'discard') {
-      if (this.#assembler.malformed) this.#resetConnection();
+      if (this.#assembler.isMalformed) this.#resetConnection();
       else {
         this.#link.recordOutcome('cut', now, now, [run]);
         if (!this.#sawHandshake) this.#queueItem(this.#itemFor(run.subarray(0, frameEnd(run, 0))), now);
       }
-    } else if (this.#assembler.malformed) {
+    } else if (this.#assembler.isMalformed) {
       this.#queueItem(this.#itemFor(run), this.#link.deliveryTime(now));
       this.#release();
     } else {
@@ -160,10 +160,10 @@ export class Pipe {
         const isHandshake = !this.#sawHandshake;
         const item = this.#itemFor(run.subarray(start, end));
         const copies = isHandshake
-          ? [{ due: this.#link.deliveryTime(now), heldBack: false }]
+          ? [{ dueTime: this.#link.deliveryTime(now), mayBeOvertaken: false }]
           : this.#link.scheduleDeliveries(now);
         if (copies.length === 0) this.#link.recordOutcome('lost', now, now, [run.subarray(start, end)]);
-        for (const { due, heldBack } of copies) this.#queueItem(item, due, heldBack);
+        for (const { dueTime, mayBeOvertaken } of copies) this.#queueItem(item, dueTime, mayBeOvertaken);
         start = end;
       }
       this.#release();
@@ -183,16 +183,17 @@ export class Pipe {
       return;
     }
     // The close must also follow messages held back for reordering.
-    const last = this.#queue.at(-1)?.due ?? 0;
+    const last = this.#queue.at(-1)?.dueTime ?? 0;
     this.#queueItem(end, Math.max(last, this.#link.deliveryTime(performance.now())));
     this.#release();
   }
 
   /** Queues an item in order, but ahead of held-back items that are due later. */
-  #queueItem(item: PipeItem, due: number, heldBack = false): void {
+  #queueItem(item: PipeItem, dueTime: number, mayBeOvertaken = false): void {
     let at = this.#queue.length;
-    while (at > this.#head && this.#queue[at - 1]!.heldBack && this.#queue[at - 1]!.due > due) at--;
-    this.#queue.splice(at, 0, { item, sentAt: performance.now(), due, heldBack });
+    while (at > this.#head && this.#queue[at - 1]!.mayBeOvertaken && this.#queue[at - 1]!.dueTime > dueTime)
+      at--;
+    this.#queue.splice(at, 0, { item, sentAt: performance.now(), dueTime, mayBeOvertaken });
     if (typeof item === 'object') this.#queuedBytes += item.bytes.length;
   }
 
@@ -208,8 +209,8 @@ export class Pipe {
     while (this.#isWritable()) {
       const next = this.#queue[this.#head];
       if (next === undefined) break;
-      if (next.due > now) {
-        this.#timer = setTimeout(() => this.#release(), Math.ceil(next.due - now));
+      if (next.dueTime > now) {
+        this.#timer = setTimeout(() => this.#release(), Math.ceil(next.dueTime - now));
         break;
       }
       this.#head++;
@@ -235,16 +236,16 @@ export class Pipe {
 
   #write(pieces: readonly Buffer[], sent: number): void {
     const isUp = this.#sink?.writable === true;
-    if (!this.#assembler.malformed)
+    if (!this.#assembler.isMalformed)
       this.#link.recordOutcome(isUp ? 'ok' : 'down', sent, performance.now(), pieces);
     if (this.#sink === undefined || !isUp) return;
-    for (const { length } of pieces) this.#link.delivered += length;
+    for (const { length } of pieces) this.#link.deliveredBytes += length;
     // Do not wait for 'drain' if the kernel accepted everything at once.
     this.#isSinkFull = !writeAll(this.#sink, pieces) && this.#sink.writableLength > 0;
   }
 
   #recordQueued(fate: Fate): void {
-    if (this.#assembler.malformed) return;
+    if (this.#assembler.isMalformed) return;
     const now = performance.now();
     for (const { item, sentAt } of this.#queue.slice(this.#head))
       if (typeof item === 'object') this.#link.recordOutcome(fate, sentAt, now, [item.bytes]);
@@ -264,8 +265,8 @@ export class Pipe {
   #applyBackpressure(): void {
     if (this.#isDone || this.#source === undefined) return;
     const read = this.#hasQueueSpace();
-    if (read === !this.#paused) return;
-    this.#paused = !read;
+    if (read === !this.#isPaused) return;
+    this.#isPaused = !read;
     if (read) this.#source.resume();
     else this.#source.pause();
   }

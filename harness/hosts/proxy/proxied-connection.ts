@@ -22,19 +22,19 @@ export class ProxiedConnection {
 
   /** `target` returns undefined while the target is down. `isRaw` means that the traffic is not framed. */
   constructor(
-    near: Socket,
+    clientSocket: Socket,
     { link, reverse }: { readonly link: DirectedLink; readonly reverse: DirectedLink },
     target: () => Address | undefined,
     isRaw: boolean,
   ) {
-    this.#clientSocket = near;
+    this.#clientSocket = clientSocket;
     this.#link = link;
     this.#target = target;
     this.#isRaw = isRaw;
     this.#toServer = new Pipe(link, { carries: true, isRaw }, () => this.reset());
     this.#toClient = new Pipe(reverse, { carries: false, isRaw }, () => this.reset());
-    this.#toServer.readFrom(near);
-    this.#toClient.writeTo(near);
+    this.#toServer.readFrom(clientSocket);
+    this.#toClient.writeTo(clientSocket);
   }
 
   /** Connects to the target. Returns false while the link is stalled. Do not call again after it returns true. */
@@ -64,16 +64,17 @@ export class ProxiedConnection {
 
   /** Records the messages already received as sent to a node that is down. */
   #recordRefused(): void {
-    const said = this.#clientSocket.read() as Buffer | null;
+    const bufferedData = this.#clientSocket.read() as Buffer | null;
     const now = performance.now();
-    if (said !== null) this.#link.recordOutcome('down', now, now, new FrameAssembler().pieces(said));
+    if (bufferedData !== null)
+      this.#link.recordOutcome('down', now, now, new FrameAssembler().pieces(bufferedData));
   }
 
   #connect(address: Address): void {
-    const far = connect({ ...address, noDelay: true, allowHalfOpen: true });
-    this.#serverSocket = far;
-    this.#toClient.readFrom(far);
-    far.on('connect', () => this.#toServer.writeTo(far));
-    far.on('close', () => this.#toServer.finish());
+    const serverSocket = connect({ ...address, noDelay: true, allowHalfOpen: true });
+    this.#serverSocket = serverSocket;
+    this.#toClient.readFrom(serverSocket);
+    serverSocket.on('connect', () => this.#toServer.writeTo(serverSocket));
+    serverSocket.on('close', () => this.#toServer.finish());
   }
 }

@@ -47,9 +47,12 @@ function findSocketInode(
   read: (file: string) => TableSnapshot | undefined,
 ): string | undefined {
   const { remoteAddress = '', remotePort = 0, localAddress = '', localPort = 0 } = socket;
-  const [near, far] = [toKernelAddress(remoteAddress, remotePort), toKernelAddress(localAddress, localPort)];
+  const [remoteKey, localKey] = [
+    toKernelAddress(remoteAddress, remotePort),
+    toKernelAddress(localAddress, localPort),
+  ];
   for (const { file, prefix } of PROC_TABLES) {
-    const inode = read(file)?.inodes.get(`${prefix}${near} ${prefix}${far}`);
+    const inode = read(file)?.inodes.get(`${prefix}${remoteKey} ${prefix}${localKey}`);
     if (inode !== undefined) return inode === '0' ? undefined : `socket:[${inode}]`;
   }
   return undefined;

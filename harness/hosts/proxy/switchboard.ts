@@ -67,7 +67,7 @@ export class ProxyServer {
 
   /** Returns the messages recorded so far and starts a new recording. */
   takeMessages(): EncodedMessageLog {
-    return this.#messages.take();
+    return this.#messages.takeLog();
   }
 
   /** Starts listening on every per-link entrance, or on every per-node proxy address. */
@@ -107,7 +107,11 @@ export class ProxyServer {
         for (const link of links) link.setShape(command.shape);
         break;
       case 'counters':
-        return links.map(({ offered, delivered, mangled }) => ({ offered, delivered, mangled }));
+        return links.map(({ offeredBytes, deliveredBytes, mangledCount }) => ({
+          offered: offeredBytes,
+          delivered: deliveredBytes,
+          mangled: mangledCount,
+        }));
     }
     return [];
   }
@@ -120,18 +124,18 @@ export class ProxyServer {
 
   async #listen(link: DirectedLink): Promise<LinkListenAddress> {
     const pair = { link, reverse: this.#directedLink({ from: link.to, to: link.from }) };
-    const enter = (near: Socket): void =>
+    const enter = (clientSocket: Socket): void =>
       this.#admitConnection(
-        new ProxiedConnection(near, pair, () => this.#addresses.get(link.to), false),
+        new ProxiedConnection(clientSocket, pair, () => this.#addresses.get(link.to), false),
         link,
       );
     const guard =
       this.#secret === undefined
         ? undefined
         : new ConnectionAuthenticator(this.#secret, () => this.#onForeignConnection(link.to as NodeId));
-    const server = createServer({ allowHalfOpen: true, noDelay: true }, (near) => {
-      if (guard === undefined) enter(near);
-      else guard.admit(near, () => enter(near));
+    const server = createServer({ allowHalfOpen: true, noDelay: true }, (clientSocket) => {
+      if (guard === undefined) enter(clientSocket);
+      else guard.admit(clientSocket, () => enter(clientSocket));
     });
     server.maxConnections = MAX_CONNECTIONS;
     return { from: link.from, to: link.to, address: await listenAt(server) };
@@ -142,19 +146,19 @@ export class ProxyServer {
     const { hosts, watch } = this.#proxyAddresses!;
     const { proxy, behind } = hosts[node]!;
     const free = (from: Endpoint, to: Endpoint): DirectedLink => new DirectedLink(from, to, () => 0);
-    const server = createServer({ allowHalfOpen: true, noDelay: true }, (near) => {
-      const from = this.#connectionOwners?.findConnectingEndpoint(near);
+    const server = createServer({ allowHalfOpen: true, noDelay: true }, (clientSocket) => {
+      const from = this.#connectionOwners?.findConnectingEndpoint(clientSocket);
       if (from === undefined || from === FOREIGN_PEER) {
-        near.on('error', () => undefined).destroy();
+        clientSocket.on('error', () => undefined).destroy();
         if (from === FOREIGN_PEER) this.#onForeignConnection(node);
         return;
       }
       // A node's connections to itself and the harness's own probes use no link, so they bypass all cuts.
-      const isFree = from === node || near.remoteAddress === watch;
+      const isFree = from === node || clientSocket.remoteAddress === watch;
       const link = isFree ? free(from, node) : this.#directedLink({ from, to: node });
       const reverse = isFree ? free(node, from) : this.#directedLink({ from: node, to: from });
       this.#admitConnection(
-        new ProxiedConnection(near, { link, reverse }, () => ({ host: behind, port }), true),
+        new ProxiedConnection(clientSocket, { link, reverse }, () => ({ host: behind, port }), true),
         link,
       );
     });
@@ -162,23 +166,24 @@ export class ProxyServer {
     await listenAt(server, { host: proxy, port });
   }
 
-  #admitConnection(passage: ProxiedConnection, link: DirectedLink): void {
-    if (!passage.dial()) this.#stallConnection(link, passage);
+  #admitConnection(proxiedConnection: ProxiedConnection, link: DirectedLink): void {
+    if (!proxiedConnection.dial()) this.#stallConnection(link, proxiedConnection);
   }
 
-  #stallConnection(link: DirectedLink, passage: ProxiedConnection): void {
-    const held = this.#stalledConnections.get(link) ?? new Set();
-    this.#stalledConnections.set(link, held);
-    held.add(passage);
-    const [oldest] = held;
-    if (oldest === undefined || held.size <= MAX_STALLED_CONNECTS) return;
-    held.delete(oldest);
+  #stallConnection(link: DirectedLink, proxiedConnection: ProxiedConnection): void {
+    const stalledConnections = this.#stalledConnections.get(link) ?? new Set();
+    this.#stalledConnections.set(link, stalledConnections);
+    stalledConnections.add(proxiedConnection);
+    const [oldest] = stalledConnections;
+    if (oldest === undefined || stalledConnections.size <= MAX_STALLED_CONNECTS) return;
+    stalledConnections.delete(oldest);
     oldest.reset();
   }
 
   #connectStalled(link: DirectedLink): void {
-    const held = this.#stalledConnections.get(link);
-    for (const passage of held ?? []) if (passage.dial()) held?.delete(passage);
+    const stalledConnections = this.#stalledConnections.get(link);
+    for (const connection of stalledConnections ?? [])
+      if (connection.dial()) stalledConnections?.delete(connection);
   }
 }
 

@@ -86,7 +86,7 @@ export class FrameReader {
       if (!onFrame(parse(parts.text, parts.bytes))) return;
       start = end;
     }
-    if (this.#assembler.malformed) throw new WireError(`a frame longer than ${MAX_FRAME_BYTES} bytes`);
+    if (this.#assembler.isMalformed) throw new WireError(`a frame longer than ${MAX_FRAME_BYTES} bytes`);
   }
 }
 

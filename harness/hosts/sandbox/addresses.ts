@@ -36,11 +36,11 @@ export function addressOf(end: Endpoint, { nodes, identities }: AddressedNodes):
 
 /** Throws if a fixed address is already in use. */
 export function checkAddresses(run: AddressedNodes): void {
-  const own = [CLIENTS_ADDRESS, STATUS_SOURCE_ADDRESS, BLACKHOLE_ADDRESS, GATEWAY_ADDRESS];
-  const all = [...own, ...run.nodes.map((node) => addressOf(node, run))];
-  const twice = all.find((address, index) => all.indexOf(address) < index);
-  if (twice !== undefined)
+  const reservedAddresses = [CLIENTS_ADDRESS, STATUS_SOURCE_ADDRESS, BLACKHOLE_ADDRESS, GATEWAY_ADDRESS];
+  const all = [...reservedAddresses, ...run.nodes.map((node) => addressOf(node, run))];
+  const duplicate = all.find((address, index) => all.indexOf(address) < index);
+  if (duplicate !== undefined)
     throw new Error(
-      `the address ${twice} is used twice; fixed addresses must differ and lie outside 10.9.0.0/24`,
+      `the address ${duplicate} is used twice; fixed addresses must differ and lie outside 10.9.0.0/24`,
     );
 }

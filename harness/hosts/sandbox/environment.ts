@@ -21,6 +21,6 @@ export function withoutRedirectingVariables(
 ): Record<string, string> {
   const patterns = isShipped ? [PROXY_VARIABLE, ...VENDOR_VARIABLES] : [PROXY_VARIABLE];
   return Object.fromEntries(
-    Object.entries(env).filter(([name]) => !patterns.some((each) => each.test(name))),
+    Object.entries(env).filter(([name]) => !patterns.some((pattern) => pattern.test(name))),
   );
 }

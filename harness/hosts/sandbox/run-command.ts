@@ -17,13 +17,13 @@ export interface CommandOptions {
    */
   readonly isTethered?: boolean;
   /** The command as an error shows it, without wrappers such as `nsenter`. Defaults to `argv`. */
-  readonly shownAs?: readonly string[];
+  readonly displayArgv?: readonly string[];
 }
 
 /** Runs a command and returns its stdout. Rejects with the command and the likely cause if it fails. */
 export async function runCommand(argv: readonly string[], options: CommandOptions = {}): Promise<string> {
   const [file = '', ...args] = argv;
-  const { env, input, cwd, timeout, isTethered = false, shownAs = argv } = options;
+  const { env, input, cwd, timeout, isTethered = false, displayArgv = argv } = options;
   const command = execa(file, args, {
     detached: isTethered,
     reject: false,
@@ -42,13 +42,15 @@ export async function runCommand(argv: readonly string[], options: CommandOption
   }
   const { failed, stdout, stderr, exitCode, signal, timedOut, code } = await command;
   if (!failed) return stdout;
-  const how = timedOut
+  const exitDescription = timedOut
     ? `timed out after ${(timeout ?? 0) / 1000} s`
     : code === 'ENOENT'
       ? 'was not found'
       : signal === undefined
         ? `exited with code ${exitCode}`
         : `was killed by ${signal}`;
-  const shown = elideMiddle(shownAs.map(shellWord).join(' '));
-  throw new Error(describeFailure(`\`${shown}\` ${how}`, `${stdout}\n${stderr}`.split('\n')));
+  const commandText = elideMiddle(displayArgv.map(shellWord).join(' '));
+  throw new Error(
+    describeFailure(`\`${commandText}\` ${exitDescription}`, `${stdout}\n${stderr}`.split('\n')),
+  );
 }

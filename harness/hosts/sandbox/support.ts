@@ -16,9 +16,9 @@ command -v perl >/dev/null && [ -c /dev/net/tun ] && (exec 9<>/dev/net/tun) 2>/d
 const TRIAL_TIMEOUT_MS = 20_000;
 
 export interface SandboxSupport {
-  readonly works: boolean;
+  readonly isSupported: boolean;
   /** Optional kinds of faults whose extra requirements are met. */
-  readonly can: readonly ('links' | 'disks')[];
+  readonly capabilities: readonly ('links' | 'disks')[];
   /** If sandboxes do not work: the error message, and in `hint` a suggested fix. */
   readonly why: string;
   readonly hint: string;
@@ -36,8 +36,8 @@ export function linuxAvailability(): Availability {
 export async function sandboxAvailability(): Promise<Availability> {
   const linux = linuxAvailability();
   if (!linux.available) return linux;
-  const { works, why, hint } = await trySandbox();
-  return works ? { available: true } : { available: false, why: `${why} (${hint})` };
+  const { isSupported, why, hint } = await trySandbox();
+  return isSupported ? { available: true } : { available: false, why: `${why} (${hint})` };
 }
 
 let cachedSupport: Promise<SandboxSupport> | undefined;
@@ -49,27 +49,32 @@ export function trySandbox(): Promise<SandboxSupport> {
 
 async function probeSandbox(): Promise<SandboxSupport> {
   if (process.platform !== 'linux') return parseTrialOutput('', 'this machine does not run Linux');
-  const { output, complaint } = await runInSandbox(['sh', '-c', TRIAL_SCRIPT]);
-  return parseTrialOutput(output, complaint);
+  const { output, errorOutput } = await runInSandbox(['sh', '-c', TRIAL_SCRIPT]);
+  return parseTrialOutput(output, errorOutput);
 }
 
 /** `output` and `complaint` are the stdout and stderr of `TRIAL_SCRIPT`. */
 export function parseTrialOutput(output: string, complaint: string): SandboxSupport {
-  const said = output.split('\n');
-  const works = said.includes('network') && said.includes('rules');
-  const can = (['links', 'disks'] as const).filter((word) => said.includes(word));
-  if (works) return { works, can, why: '', hint: '' };
-  const missing = said.includes('no-ip') ? 'ip' : said.includes('no-nft') ? 'nft' : undefined;
+  const outputLines = output.split('\n');
+  const isSupported = outputLines.includes('network') && outputLines.includes('rules');
+  const capabilities = (['links', 'disks'] as const).filter((word) => outputLines.includes(word));
+  if (isSupported) return { isSupported, capabilities, why: '', hint: '' };
+  const missing = outputLines.includes('no-ip') ? 'ip' : outputLines.includes('no-nft') ? 'nft' : undefined;
   if (missing !== undefined) {
-    return { works, can, why: `${missing} is not installed`, hint: 'apt-get install iproute2 nftables' };
+    return {
+      isSupported,
+      capabilities,
+      why: `${missing} is not installed`,
+      hint: 'apt-get install iproute2 nftables',
+    };
   }
-  const why = complaint.trim().split('\n')[0] || 'the namespaces are not usable';
-  return { works, can, why, hint: hintFor() };
+  const reason = complaint.trim().split('\n')[0] || 'the namespaces are not usable';
+  return { isSupported, capabilities, why: reason, hint: hintFor() };
 }
 
 function runInSandbox(
   argv: readonly string[],
-): Promise<{ readonly output: string; readonly complaint: string }> {
+): Promise<{ readonly output: string; readonly errorOutput: string }> {
   const [program = '', ...args] = sandboxCommand(argv);
   return new Promise((resolve) => {
     const sandbox = spawn(program, args, {
@@ -77,11 +82,11 @@ function runInSandbox(
       env: sandboxEnvironment(),
       timeout: TRIAL_TIMEOUT_MS,
     });
-    let [output, complaint] = ['', ''];
+    let [output, errorOutput] = ['', ''];
     sandbox.stdout?.setEncoding('utf8').on('data', (text: string) => (output += text));
-    sandbox.stderr?.setEncoding('utf8').on('data', (text: string) => (complaint += text));
-    sandbox.once('error', (error) => resolve({ output, complaint: error.message }));
-    sandbox.once('close', () => resolve({ output, complaint }));
+    sandbox.stderr?.setEncoding('utf8').on('data', (text: string) => (errorOutput += text));
+    sandbox.once('error', (error) => resolve({ output, errorOutput: error.message }));
+    sandbox.once('close', () => resolve({ output, errorOutput }));
   });
 }
 

@@ -23,17 +23,17 @@ export function specializePerKind<Code extends (value: object, ...rest: never[])
     const kind = kindOf(value);
     if (kind === last) return lastCode;
     if (kind === other) return otherCode;
-    let known = codes.get(kind);
-    if (known === undefined) {
+    let cached = codes.get(kind);
+    if (cached === undefined) {
       if (codes.size === MAX_KINDS) return code;
-      known = recompile(code, codes.size);
-      codes.set(kind, known);
+      cached = recompile(code, codes.size);
+      codes.set(kind, cached);
     }
     other = last;
     otherCode = lastCode;
     last = kind;
-    lastCode = known;
-    return known;
+    lastCode = cached;
+    return cached;
   };
 }
 

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import type { DiskCompletion } from '../../../systems/contract.ts';
-import { LOSE_ALL, SimDisk } from './disk.ts';
+import { LOSE_ALL_UNSYNCED, SimDisk } from './disk.ts';
 import { EventQueue } from './event-queue.ts';
 
 const bytesOf = (text: string): Uint8Array => new TextEncoder().encode(text);
@@ -32,7 +32,7 @@ test('written data on a simulated disk is readable immediately, and durable only
   expect(completions).toEqual([]);
   queue.run(1);
   expect(completions).toEqual([{ token }]);
-  disk.crash(LOSE_ALL);
+  disk.crash(LOSE_ALL_UNSYNCED);
   expect(text('log')).toBe('one');
 });
 
@@ -41,7 +41,7 @@ test('a crash before a sync completes loses the unsynced data and a newly create
   disk.append('log', bytesOf('one'));
   disk.sync('log');
   queue.run(5);
-  disk.crash(LOSE_ALL);
+  disk.crash(LOSE_ALL_UNSYNCED);
   expect(text('log')).toBeUndefined();
   expect(disk.list()).toEqual([]);
 });
@@ -51,7 +51,7 @@ test('a crash may keep a prefix of the unsynced appends and tear the next one', 
   disk.append('log', bytesOf('one'));
   disk.append('log', bytesOf('two'));
   disk.append('log', bytesOf('three'));
-  disk.crash(() => ({ operations: 1, torn: 2 }));
+  disk.crash(() => ({ operations: 1, tornBytes: 2 }));
   expect(text('log')).toBe('onetw');
 });
 
@@ -60,10 +60,10 @@ test('file replacement on a simulated disk is atomic, even with torn writes', ()
   disk.replace('vote', bytesOf('old'));
   queue.run(10);
   disk.replace('vote', bytesOf('new'));
-  disk.crash(() => ({ operations: 0, torn: 2 }));
+  disk.crash(() => ({ operations: 0, tornBytes: 2 }));
   expect(text('vote')).toBe('old');
   disk.replace('vote', bytesOf('new'));
-  disk.crash(() => ({ operations: 1, torn: 0 }));
+  disk.crash(() => ({ operations: 1, tornBytes: 0 }));
   expect(text('vote')).toBe('new');
 });
 
@@ -79,23 +79,23 @@ test('disk operations take effect in the order in which they were requested', ()
   disk.remove('gone');
   disk.sync('log');
   queue.run(20); // the two syncs run one after the other
-  disk.crash(LOSE_ALL);
+  disk.crash(LOSE_ALL_UNSYNCED);
   expect(text('log')).toBe('new!');
   disk.remove('log');
   expect(disk.list()).toEqual([]);
-  disk.crash(LOSE_ALL);
+  disk.crash(LOSE_ALL_UNSYNCED);
   expect(disk.list()).toEqual(['log']);
 });
 
 test('the simulated disk never modifies the buffers that a node passes in', () => {
   const { queue, disk, text } = setUpDisk();
-  const given = bytesOf('given');
-  disk.replace('file', given);
+  const inputBytes = bytesOf('given');
+  disk.replace('file', inputBytes);
   disk.truncate('file', 2);
   disk.append('file', bytesOf('+++'));
   queue.run(10);
   expect(text('file')).toBe('gi+++');
-  expect(new TextDecoder().decode(given)).toBe('given');
+  expect(new TextDecoder().decode(inputBytes)).toBe('given');
 });
 
 test('syncs of one file complete in the order in which they were requested', () => {
@@ -132,7 +132,7 @@ test('a failing disk reports an error for each sync, and nothing becomes durable
   disk.sync('log');
   queue.run(10);
   expect(completions[0]?.error).toMatch(/EIO/);
-  disk.crash(LOSE_ALL);
+  disk.crash(LOSE_ALL_UNSYNCED);
   expect(text('log')).toBeUndefined();
   expect(disk.counters).toEqual({ syncs: 1, slowed: 0, failed: 1 });
 });

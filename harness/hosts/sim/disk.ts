@@ -18,9 +18,9 @@ type Operation =
 
 interface SimFile {
   /** The durable content, or undefined if the file would not exist after a crash. */
-  durable: Bytes | undefined;
-  pending: Operation[];
-  /** Total number of operations made durable, used to compute which of `pending` a sync covers. */
+  durableContent: Bytes | undefined;
+  pendingOperations: Operation[];
+  /** Total number of operations made durable, used to compute which of `pendingOperations` a sync covers. */
   durableCount: number;
   /** Completion time of the last requested sync. Syncs of one file complete in order. */
   busyUntil: number;
@@ -30,9 +30,9 @@ interface SimFile {
 export type CrashSurvival = (
   pending: number,
   nextAppend: number,
-) => { readonly operations: number; readonly torn: number };
+) => { readonly operations: number; readonly tornBytes: number };
 
-export const LOSE_ALL: CrashSurvival = () => ({ operations: 0, torn: 0 });
+export const LOSE_ALL_UNSYNCED: CrashSurvival = () => ({ operations: 0, tornBytes: 0 });
 
 export interface DiskOptions {
   readonly now: () => number;
@@ -60,8 +60,8 @@ export class SimDisk implements Disk {
     return { ...this.#counters };
   }
 
-  set setFault(trouble: DiskFault | undefined) {
-    this.#fault = trouble;
+  set setFault(diskFault: DiskFault | undefined) {
+    this.#fault = diskFault;
   }
 
   read(name: string): Uint8Array | undefined {
@@ -70,7 +70,7 @@ export class SimDisk implements Disk {
   }
 
   append(name: string, bytes: Uint8Array): void {
-    this.#open(name).pending.push({ kind: 'append', bytes });
+    this.#openFile(name).pendingOperations.push({ kind: 'append', bytes });
   }
 
   sync(name: string): DiskToken {
@@ -78,16 +78,16 @@ export class SimDisk implements Disk {
   }
 
   replace(name: string, bytes: Uint8Array): DiskToken {
-    this.#open(name).pending.push({ kind: 'replace', bytes });
+    this.#openFile(name).pendingOperations.push({ kind: 'replace', bytes });
     return this.#finishLater(name, 'replace');
   }
 
   truncate(name: string, size: number): void {
-    this.#open(name).pending.push({ kind: 'truncate', size });
+    this.#openFile(name).pendingOperations.push({ kind: 'truncate', size });
   }
 
   remove(name: string): void {
-    this.#open(name).pending.push({ kind: 'remove' });
+    this.#openFile(name).pendingOperations.push({ kind: 'remove' });
   }
 
   list(): readonly string[] {
@@ -99,33 +99,33 @@ export class SimDisk implements Disk {
   /** Simulates a crash: makes the pending operations chosen by `survival` durable and drops the rest. */
   crash(survival: CrashSurvival): void {
     for (const file of this.#files.values()) {
-      const { pending } = file;
+      const { pendingOperations } = file;
       file.busyUntil = 0;
-      if (pending.length === 0) continue;
-      const { operations, torn } = survival(
-        pending.length,
+      if (pendingOperations.length === 0) continue;
+      const { operations, tornBytes } = survival(
+        pendingOperations.length,
         Math.max(
           0,
-          ...pending.map((operation) => (operation.kind === 'append' ? operation.bytes.length : 0)),
+          ...pendingOperations.map((operation) => (operation.kind === 'append' ? operation.bytes.length : 0)),
         ),
       );
-      const piece = pending[operations];
+      const piece = pendingOperations[operations];
       makeDurable(file, operations);
-      if (torn > 0 && piece?.kind === 'append') {
-        (file.durable ??= new Bytes()).append(piece.bytes.subarray(0, torn));
+      if (tornBytes > 0 && piece?.kind === 'append') {
+        (file.durableContent ??= new Bytes()).append(piece.bytes.subarray(0, tornBytes));
       }
-      file.pending = [];
+      file.pendingOperations = [];
     }
   }
 
-  /** Flips the durable bit at fraction `where`, in [0, 1), of all files concatenated in name order. */
-  flip(where: number): { readonly file: string; readonly offset: number } | undefined {
-    const files = [...this.#files].flatMap(([name, { durable }]) =>
-      durable === undefined || durable.length === 0 ? [] : [{ name, durable }],
+  /** Flips the durable bit at fraction `relativePosition`, in [0, 1), of all files concatenated in name order. */
+  flip(relativePosition: number): { readonly file: string; readonly offset: number } | undefined {
+    const files = [...this.#files].flatMap(([name, { durableContent }]) =>
+      durableContent === undefined || durableContent.length === 0 ? [] : [{ name, durable: durableContent }],
     );
     files.sort((a, b) => (a.name < b.name ? -1 : 1));
     const bits = files.reduce((sum, { durable }) => sum + 8 * durable.length, 0);
-    let bit = Math.floor(where * bits);
+    let bit = Math.floor(relativePosition * bits);
     for (const { name, durable } of files) {
       if (bit < 8 * durable.length) {
         const offset = bit >>> 3;
@@ -139,16 +139,16 @@ export class SimDisk implements Disk {
 
   /** Flips one bit of a durable byte. Throws when there is no such byte. */
   flipBit(name: string, offset: number, bit: number): void {
-    const durable = this.#files.get(name)?.durable;
+    const durable = this.#files.get(name)?.durableContent;
     if (durable === undefined || offset >= durable.length) throw new Error(`${name} has no byte ${offset}`);
     durable.flip(offset, bit);
   }
 
   #finishLater(name: string, kind: 'sync' | 'replace'): DiskToken {
     const token = ++this.#tokens;
-    const file = this.#open(name);
-    const upTo = file.durableCount + file.pending.length;
-    const trouble = this.#fault;
+    const file = this.#openFile(name);
+    const upTo = file.durableCount + file.pendingOperations.length;
+    const diskFault = this.#fault;
     const { now, duration, schedule, complete, fail } = this.#options;
     this.#counters.syncs++;
     const error = this.#errorOf(kind, file);
@@ -158,8 +158,8 @@ export class SimDisk implements Disk {
       fail({ token, error });
       return token;
     }
-    const delay = trouble?.kind === 'slow' ? trouble.delay : 0;
-    if (trouble?.kind === 'slow') this.#counters.slowed++;
+    const delay = diskFault?.kind === 'slow' ? diskFault.delay : 0;
+    if (diskFault?.kind === 'slow') this.#counters.slowed++;
     file.busyUntil = Math.max(file.busyUntil, now()) + duration() + delay;
     schedule(file.busyUntil, () => {
       makeDurable(file, upTo - file.durableCount);
@@ -169,12 +169,13 @@ export class SimDisk implements Disk {
   }
 
   /** Returns the injected error, if any. Truncations and removals still succeed on a full disk. */
-  #errorOf(kind: 'sync' | 'replace', { pending }: SimFile): string | undefined {
+  #errorOf(kind: 'sync' | 'replace', { pendingOperations }: SimFile): string | undefined {
     switch (this.#fault?.kind) {
       case 'fail':
         return 'EIO: i/o error';
       case 'full': {
-        const grows = kind === 'replace' || pending.some((operation) => operation.kind === 'append');
+        const grows =
+          kind === 'replace' || pendingOperations.some((operation) => operation.kind === 'append');
         return grows ? 'ENOSPC: no space left on device' : undefined;
       }
       default:
@@ -182,10 +183,10 @@ export class SimDisk implements Disk {
     }
   }
 
-  #open(name: string): SimFile {
+  #openFile(name: string): SimFile {
     const found = this.#files.get(name);
     if (found !== undefined) return found;
-    const file: SimFile = { durable: undefined, pending: [], durableCount: 0, busyUntil: 0 };
+    const file: SimFile = { durableContent: undefined, pendingOperations: [], durableCount: 0, busyUntil: 0 };
     this.#files.set(name, file);
     return file;
   }
@@ -194,16 +195,17 @@ export class SimDisk implements Disk {
 /** Makes the first `count` pending operations durable. */
 function makeDurable(file: SimFile, count: number): void {
   if (count <= 0) return;
-  const operations = count === file.pending.length ? file.pending : file.pending.slice(0, count);
-  file.pending = count === file.pending.length ? [] : file.pending.slice(count);
+  const operations =
+    count === file.pendingOperations.length ? file.pendingOperations : file.pendingOperations.slice(0, count);
+  file.pendingOperations = count === file.pendingOperations.length ? [] : file.pendingOperations.slice(count);
   file.durableCount += operations.length;
-  for (const operation of operations) file.durable = applyOperation(file.durable, operation);
+  for (const operation of operations) file.durableContent = applyOperation(file.durableContent, operation);
 }
 
-function contentOf({ durable, pending }: SimFile): Bytes | undefined {
-  if (pending.length === 0) return durable;
-  let content = durable && new Bytes(durable.copy());
-  for (const operation of pending) content = applyOperation(content, operation);
+function contentOf({ durableContent, pendingOperations }: SimFile): Bytes | undefined {
+  if (pendingOperations.length === 0) return durableContent;
+  let content = durableContent && new Bytes(durableContent.copy());
+  for (const operation of pendingOperations) content = applyOperation(content, operation);
   return content;
 }
 

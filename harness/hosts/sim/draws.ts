@@ -22,8 +22,8 @@ export function createRandomDraw(
   const generator = createGenerator(subSeed(seed, name), branching);
   if (trace === undefined) return () => (generator.next() >>> 0) / 2 ** 32;
   return (label) => {
-    const drawn = (generator.next() >>> 0) / 2 ** 32;
-    trace(`draw ${name}: ${label} = ${drawn}`);
-    return drawn;
+    const fraction = (generator.next() >>> 0) / 2 ** 32;
+    trace(`draw ${name}: ${label} = ${fraction}`);
+    return fraction;
   };
 }

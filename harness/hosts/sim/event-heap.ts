@@ -2,7 +2,7 @@
 import type { SimEvent } from './event.ts';
 
 /** Number of cancelled events that may always stay in the heap, because removing them would cost more. */
-const MAX_IGNORED_CANCELLED = 32;
+const MAX_IGNORED_CANCELLED_EVENTS = 32;
 /**
  * The numbers stored per heap entry: the time, a sequence number for ties, the event's index in `#events` (its *slot*),
  * and one unused.
@@ -24,7 +24,7 @@ export class EventHeap {
   #cancelledCount = 0;
 
   /** Time of the first entry, which may be a cancelled event. Infinity if the heap is empty. */
-  get earliest(): number {
+  get earliestTime(): number {
     return this.#endOffset === 0 ? Infinity : this.#heap[0]!;
   }
 
@@ -63,7 +63,7 @@ export class EventHeap {
     // Remove cancelled events once they make up half the heap. Most requests complete long before their timeout, and
     // thousands of cancelled timeouts would deepen the heap.
     if (
-      this.#cancelledCount > MAX_IGNORED_CANCELLED &&
+      this.#cancelledCount > MAX_IGNORED_CANCELLED_EVENTS &&
       2 * FIELDS_PER_ENTRY * this.#cancelledCount > this.#endOffset
     )
       this.#removeCancelled();

@@ -6,7 +6,7 @@ import { EventQueue } from './event-queue.ts';
 
 interface ScheduledEvent {
   readonly number: number;
-  readonly due: number;
+  readonly dueTime: number;
   readonly event: SimEvent;
 }
 
@@ -18,36 +18,40 @@ test('simulator events run in order of time, then of scheduling; cancelled event
     { weight: 1, arbitrary: fc.record({ kind: fc.constant('let happen' as const), of: fc.nat(3) }) },
   );
   let tookBack = 0;
-  let most = 0;
+  let peakCount = 0;
   fc.assert(
     fc.property(fc.array(step, { minLength: 50, maxLength: 300, size: 'max' }), (steps) => {
       const queue = new EventQueue();
       const happened: number[] = [];
       const expected: number[] = [];
-      let planned: ScheduledEvent[] = [];
+      let plannedEvents: ScheduledEvent[] = [];
       const letHappen = (): boolean => {
-        const next = planned.reduce<ScheduledEvent | undefined>(
-          (first, one) => (first === undefined || one.due < first.due ? one : first),
+        const next = plannedEvents.reduce<ScheduledEvent | undefined>(
+          (first, one) => (first === undefined || one.dueTime < first.dueTime ? one : first),
           undefined,
         );
         if (next !== undefined) expected.push(next.number);
-        planned = planned.filter((one) => one !== next);
+        plannedEvents = plannedEvents.filter((one) => one !== next);
         expect(queue.step()).toBe(next !== undefined);
-        if (next !== undefined) expect(queue.now).toBe(next.due);
+        if (next !== undefined) expect(queue.now).toBe(next.dueTime);
         return next !== undefined;
       };
-      let asked = 0;
-      const ask = (due: number): void => {
-        const number = asked++;
-        planned.push({ number, due, event: queue.scheduleAt(due, 'one', () => happened.push(number)) });
-        most = Math.max(most, planned.length);
+      let scheduledCount = 0;
+      const ask = (dueTime: number): void => {
+        const number = scheduledCount++;
+        plannedEvents.push({
+          number,
+          dueTime,
+          event: queue.scheduleAt(dueTime, 'one', () => happened.push(number)),
+        });
+        peakCount = Math.max(peakCount, plannedEvents.length);
       };
       steps.forEach(({ kind, of }) => {
         if (kind === 'ask') ask(queue.now + of);
         else if (kind === 'ask for many') for (let delay = 0; delay < of; delay++) ask(queue.now + delay);
         else if (kind === 'let happen') for (let times = of; times > 0; times--) letHappen();
-        else if (planned.length > 0) {
-          const [one] = planned.splice(of % planned.length, 1);
+        else if (plannedEvents.length > 0) {
+          const [one] = plannedEvents.splice(of % plannedEvents.length, 1);
           queue.cancel(one!.event);
           tookBack++;
         }
@@ -59,5 +63,5 @@ test('simulator events run in order of time, then of scheduling; cancelled event
     { numRuns: caseCount(200), endOnFailure: true },
   );
   expect(tookBack).toBeGreaterThan(1000);
-  expect(most).toBeGreaterThan(200);
+  expect(peakCount).toBeGreaterThan(200);
 });

@@ -41,7 +41,7 @@ export class EventQueue {
   }
 
   /** When the next event is due, if there is one. */
-  get next(): number | undefined {
+  get nextDueTime(): number | undefined {
     return this.#peekFirst()?.time;
   }
 
@@ -126,7 +126,7 @@ export class EventQueue {
       this.#remove(last);
       this.#laterEvents.addFirst(last);
     }
-    this.#heapCutoffTime = this.#laterEvents.earliest;
+    this.#heapCutoffTime = this.#laterEvents.earliestTime;
   }
 
   /** Refills the empty list with the earliest events of the heap. */
@@ -137,7 +137,7 @@ export class EventQueue {
       insertBefore(event, this.#sentinel);
       this.#listLength++;
     }
-    this.#heapCutoffTime = this.#laterEvents.earliest;
+    this.#heapCutoffTime = this.#laterEvents.earliestTime;
   }
 }
 

@@ -101,10 +101,10 @@ test('a node that reads the real clock ends the run and is not reported as crash
 });
 
 test("using a simulated node's `env` outside of a handler ends the run with an error", () => {
-  let kept: Env | undefined;
-  startHost((env) => (kept = env));
-  expect(() => kept!.setTimer(5)).toThrow(/outside of a handler/);
-  expect(() => kept!.random('x')).toThrow(/outside of a handler/);
+  let leakedEnv: Env | undefined;
+  startHost((env) => (leakedEnv = env));
+  expect(() => leakedEnv!.setTimer(5)).toThrow(/outside of a handler/);
+  expect(() => leakedEnv!.random('x')).toThrow(/outside of a handler/);
 });
 
 test('a node that throws exits like a process, without local paths in its reason', () => {
@@ -146,7 +146,7 @@ test("the simulator's own code may use timers while it handles the exit of a nod
       throw new Error('this test needs no client');
     },
   };
-  const told: string[] = [];
+  const reasons: string[] = [];
   const host = new SimHost({
     system,
     config: { bugs: [], options: {} },
@@ -155,19 +155,19 @@ test("the simulator's own code may use timers while it handles the exit of a nod
     seeds: { network: 1, disks: 1, nodes: 1 },
     onEvent: ({ reason }) => {
       clearTimeout(setTimeout(() => undefined, 0));
-      told.push(reason);
+      reasons.push(reason);
     },
   });
   host.start();
   host.queue.run(1);
-  expect(told).toEqual(['it may']);
+  expect(reasons).toEqual(['it may']);
 });
 
 test('a library that loads after a simulation finds the original promise methods', async () => {
   runAsNode('n1', () => undefined, undefined);
-  const then = Object.getOwnPropertyDescriptor(Promise.prototype, 'then')!
+  const originalThen = Object.getOwnPropertyDescriptor(Promise.prototype, 'then')!
     .value as typeof Promise.prototype.then;
-  expect(await then.call(Promise.resolve(3), (value: unknown) => value)).toBe(3);
+  expect(await originalThen.call(Promise.resolve(3), (value: unknown) => value)).toBe(3);
 });
 
 test("the determinism guard keeps V8's fast property access for Math", () => {

@@ -7,9 +7,9 @@
 
 /** Node code used a nondeterministic API, which invalidates the run. */
 export class NondeterminismError extends Error {
-  constructor(node: string, what: string, instead: string) {
+  constructor(node: string, apiName: string, advice: string) {
     super(
-      `node code of ${node} used ${what}, which a simulation cannot repeat; ${instead} (systems/contract.ts)`,
+      `node code of ${node} used ${apiName}, which a simulation cannot repeat; ${advice} (systems/contract.ts)`,
     );
     this.name = 'NondeterminismError';
   }
@@ -22,19 +22,19 @@ let pendingViolation: NondeterminismError | undefined;
 let isWrapped = false;
 
 /** Runs node code. Throws `NondeterminismError` if the code used a guarded API, even if it caught the error. */
-export function runAsNode<A>(node: string, code: (given: A) => unknown, given: A): void;
+export function runAsNode<A>(node: string, code: (firstArg: A) => unknown, firstArg: A): void;
 export function runAsNode<A, B, C>(
   node: string,
-  code: (given: A, more: B, last: C) => unknown,
-  given: A,
-  more: B,
+  code: (firstArg: A, secondArg: B, last: C) => unknown,
+  firstArg: A,
+  secondArg: B,
   last: C,
 ): void;
 export function runAsNode<A, B, C>(
   node: string,
-  code: (given: A, more: B, last: C) => unknown,
-  given: A,
-  more?: B,
+  code: (firstArg: A, secondArg: B, last: C) => unknown,
+  firstArg: A,
+  secondArg?: B,
   last?: C,
 ): void {
   if (!isWrapped) wrapGlobals();
@@ -42,7 +42,7 @@ export function runAsNode<A, B, C>(
   runningNode = node;
   pendingViolation = undefined;
   try {
-    const result = code(given, more as B, last as C);
+    const result = code(firstArg, secondArg as B, last as C);
     if (result !== undefined && isThenable(result)) {
       reportViolation('a promise', 'handlers are synchronous and end when they return');
     }
@@ -64,9 +64,9 @@ export function runAsHarness(code: () => void): void {
 }
 
 /** Throws unless one of the node's handlers is running. Detects `Env` calls from a promise continuation. */
-export function assertInHandler(node: string, what: string): void {
+export function assertInHandler(node: string, apiName: string): void {
   if (runningNode === node) return;
-  throw new NondeterminismError(node, `env.${what} outside of a handler`, 'handlers are synchronous');
+  throw new NondeterminismError(node, `env.${apiName} outside of a handler`, 'handlers are synchronous');
 }
 
 function throwPendingViolation(): never {
@@ -75,8 +75,8 @@ function throwPendingViolation(): never {
   throw thrown as NondeterminismError;
 }
 
-function reportViolation(what: string, instead: string): never {
-  pendingViolation ??= new NondeterminismError(runningNode ?? 'a node', what, instead);
+function reportViolation(apiName: string, advice: string): never {
+  pendingViolation ??= new NondeterminismError(runningNode ?? 'a node', apiName, advice);
   throw pendingViolation;
 }
 
@@ -115,42 +115,42 @@ function wrapGlobals(): void {
 function guardFunction<K extends PropertyKey>(
   owner: Record<K, unknown>,
   name: K,
-  what: string,
-  instead: string,
+  apiName: string,
+  advice: string,
 ): void {
   const original = owner[name];
   if (typeof original !== 'function') return;
   guard(owner, name, (current) => {
     if (typeof current !== 'function') return current;
-    return new Proxy(current, { apply: () => reportViolation(what, instead) });
+    return new Proxy(current, { apply: () => reportViolation(apiName, advice) });
   });
 }
 
 /** Guards `then` with a replacement function, not an accessor, because libraries loaded later copy the property. */
 function wrapThen(): void {
   const property = Object.getOwnPropertyDescriptor(Promise.prototype, 'then')!;
-  const then = property.value as typeof Promise.prototype.then;
+  const originalThen = property.value as typeof Promise.prototype.then;
   Object.defineProperty(Promise.prototype, 'then', {
     ...property,
-    value: new Proxy(then, {
-      apply(_, promise: Promise<unknown>, given: Parameters<typeof then>) {
+    value: new Proxy(originalThen, {
+      apply(_, promise: Promise<unknown>, given: Parameters<typeof originalThen>) {
         if (runningNode !== undefined)
           reportViolation('a promise', 'handlers are synchronous and end when they return');
-        return Reflect.apply(then, promise, given);
+        return Reflect.apply(originalThen, promise, given);
       },
     }),
   });
 }
 
 /** `new Date()` reads the clock, `new Date(ms)` does not. */
-function wrapDate(instead: string): void {
+function wrapDate(advice: string): void {
   guard(globalThis, 'Date', (current) => {
     return new Proxy(current as DateConstructor, {
-      construct(target, given, newTarget) {
-        if (given.length === 0) reportViolation('new Date()', instead);
-        return Reflect.construct(target, given, newTarget) as object;
+      construct(target, args, newTarget) {
+        if (args.length === 0) reportViolation('new Date()', advice);
+        return Reflect.construct(target, args, newTarget) as object;
       },
-      apply: () => reportViolation('Date()', instead),
+      apply: () => reportViolation('Date()', advice),
     });
   });
 }

@@ -16,7 +16,7 @@ import { HEALTHY_SETTINGS } from './settings.ts';
 
 /** A node that records its events. It echoes requests, has a timer every 10 ms, and appends and syncs on `save`. */
 class RecordingNode implements Node {
-  readonly seen: string[] = [];
+  readonly events: string[] = [];
   readonly #env: Env;
 
   constructor(env: Env) {
@@ -24,22 +24,22 @@ class RecordingNode implements Node {
   }
 
   onStart(): void {
-    const there = this.#env.disk.read('log');
-    this.seen.push(`start ${there === undefined ? '' : new TextDecoder().decode(there)}`.trim());
+    const storedLog = this.#env.disk.read('log');
+    this.events.push(`start ${storedLog === undefined ? '' : new TextDecoder().decode(storedLog)}`.trim());
     this.#env.setTimer(10);
   }
 
   onMessage(from: string, message: Json): void {
-    this.seen.push(`${from}: ${JSON.stringify(message)}`);
+    this.events.push(`${from}: ${JSON.stringify(message)}`);
   }
 
   onTimer(): void {
-    this.seen.push(`tick ${this.#env.now().toFixed(0)}`);
+    this.events.push(`tick ${this.#env.now().toFixed(0)}`);
     this.#env.setTimer(10);
   }
 
   onRequest(request: RequestId, body: Json): void {
-    this.seen.push(`asked ${JSON.stringify(body)}`);
+    this.events.push(`asked ${JSON.stringify(body)}`);
     if (body === 'save') {
       this.#env.disk.append('log', new TextEncoder().encode('saved'));
       this.#env.disk.sync('log');
@@ -52,7 +52,7 @@ class RecordingNode implements Node {
   }
 
   onDisk({ error }: DiskCompletion): void {
-    this.seen.push(error === undefined ? 'synced' : `failed ${error}`);
+    this.events.push(error === undefined ? 'synced' : `failed ${error}`);
   }
 
   status() {
@@ -87,7 +87,7 @@ function setUpHost(nodes = ['n1', 'n2']) {
   };
   const run = (ms: number): void => host.queue.run(ms);
   /** Returns the events that the node has recorded since its last start. */
-  const seen = (node = 'n1'): readonly string[] => witnesses.get(node)!.at(-1)!.seen;
+  const seen = (node = 'n1'): readonly string[] => witnesses.get(node)!.at(-1)!.events;
   return { host, events, ask, run, seen };
 }
 
@@ -231,8 +231,8 @@ test("a simulated clock fault affects the node's clock (`env.now`) and nothing e
 
 test('waiting for a coverage mark returns the first node that reaches it, and can be aborted', async () => {
   const { host, ask, run } = setUpHost();
-  const never = new AbortController().signal;
-  const waiting = host.reached('marked', never);
+  const neverAborted = new AbortController().signal;
+  const waiting = host.reached('marked', neverAborted);
   ask('mark');
   ask('mark');
   run(10);

@@ -26,7 +26,7 @@ import type {
 } from '../../../systems/contract.ts';
 import { runAction } from '../act.ts';
 import type { Host, HostEvent } from '../host.ts';
-import { LOSE_ALL, type CrashSurvival } from './disk.ts';
+import { LOSE_ALL_UNSYNCED, type CrashSurvival } from './disk.ts';
 import { createRandomDraw, type RandomDraw, type TraceListener } from './draws.ts';
 import { driveSimulation } from './drive.ts';
 import { EventQueue } from './event-queue.ts';
@@ -85,7 +85,7 @@ export class SimHost implements Host {
   readonly #marks = new Marks(() => this.queue.now);
   readonly #crashes: RandomDraw;
   readonly #branching: Branching | undefined;
-  #stopped = false;
+  #isStopped = false;
 
   constructor(options: SimOptions) {
     const { system, config, settings, seeds, trace, hasManualTimers } = options;
@@ -107,7 +107,7 @@ export class SimHost implements Host {
     }
     this.#crashes = createRandomDraw(seeds.disks, 'crashes', trace, branching);
     const allWays = new Map(nodes.map((id) => [id, new Map<NodeId, Route>()]));
-    for (const [id, ways] of allWays) {
+    for (const [id, routes] of allWays) {
       const disk = createRandomDraw(seeds.disks, id, trace, branching);
       const peers = nodes.filter((peer) => peer !== id).sort();
       const { min, max } = settings.fsync;
@@ -122,21 +122,21 @@ export class SimHost implements Host {
           const tail = disk('fsync');
           return min + (max - min) * tail * tail * tail;
         },
-        send: (_, to, message) => this.#send(ways, to, message),
+        send: (_, to, message) => this.#send(routes, to, message),
         reply: (from, request, response) => this.#requests.reply(from, request, response),
         onLog: options.onLog,
         onMark: (node, mark) => {
           options.onMark?.(node, mark);
-          this.#marks.reached(mark, node);
+          this.#marks.notifyReached(mark, node);
         },
         onEnd: (node, state, reason) => this.#onEnded(node, state, reason),
         ...(hasManualTimers !== undefined && { hasManualTimers }),
       });
       this.#nodes.set(id, node);
     }
-    for (const [id, ways] of allWays) {
+    for (const [id, routes] of allWays) {
       for (const [peer, to] of this.#nodes) {
-        if (peer !== id) ways.set(peer, { link: this.network.link(id, peer), from: id, to });
+        if (peer !== id) routes.set(peer, { link: this.network.link(id, peer), from: id, to });
       }
     }
     this.#requests = new Requests(this.queue, this.network, this.#nodes);
@@ -148,13 +148,13 @@ export class SimHost implements Host {
   }
 
   /** Advances virtual time until `work` settles, up to `limit` ms. */
-  drive<T>(limit: number, work: Promise<T>): Promise<T> {
+  runUntilSettled<T>(limit: number, work: Promise<T>): Promise<T> {
     return driveSimulation(this.queue, this.timeline, limit, work);
   }
 
   /** When each mark was first reached, in ms. */
-  get markTimes(): Marks['times'] {
-    return { ...this.#marks.times };
+  get markTimes(): Marks['firstReachedAt'] {
+    return { ...this.#marks.firstReachedAt };
   }
 
   /** Number of times each mark was reached by any node, sorted by name. */
@@ -204,7 +204,7 @@ export class SimHost implements Host {
 
   /** Crashes a node. Half of all crashes lose all unsynced data; the others keep a random prefix. */
   async crash(node: NodeId): Promise<void> {
-    this.crashNow(node, this.#crashes(`${node} loses all`) < 0.5 ? LOSE_ALL : this.#randomSurvival);
+    this.crashNow(node, this.#crashes(`${node} loses all`) < 0.5 ? LOSE_ALL_UNSYNCED : this.#randomSurvival);
   }
 
   crashNow(node: NodeId, survival: CrashSurvival): void {
@@ -230,7 +230,7 @@ export class SimHost implements Host {
   reached(mark: string, signal: AbortSignal): Promise<NodeId | undefined> {
     return new Promise((resolve) => {
       this.#marks.wait(mark, signal, (node) => {
-        this.timeline.settled();
+        this.timeline.markSettled();
         resolve(node);
       });
     });
@@ -241,12 +241,12 @@ export class SimHost implements Host {
   }
 
   async clockError(node: NodeId): Promise<number | undefined> {
-    const asked = this.getNode(node);
-    return asked.state === 'up' ? asked.now() - this.queue.now : undefined;
+    const simNode = this.getNode(node);
+    return simNode.state === 'up' ? simNode.now() - this.queue.now : undefined;
   }
 
-  async trouble(node: NodeId, trouble: DiskFault | null): Promise<void> {
-    this.getNode(node).disk.setFault = trouble ?? undefined;
+  async trouble(node: NodeId, diskFault: DiskFault | null): Promise<void> {
+    this.getNode(node).disk.setFault = diskFault ?? undefined;
   }
 
   async diskCounters(node: NodeId): Promise<DiskCounters> {
@@ -255,38 +255,38 @@ export class SimHost implements Host {
 
   async flip(
     node: NodeId,
-    where: number,
+    relativePosition: number,
   ): Promise<{ readonly file: string; readonly offset: number } | undefined> {
-    return this.getNode(node).disk.flip(where);
+    return this.getNode(node).disk.flip(relativePosition);
   }
 
   act(node: NodeId, name: string): Promise<Json> {
-    return runAction(this.#options.system, name, this.clientEnv(0), node, () => this.timeline.settled());
+    return runAction(this.#options.system, name, this.clientEnv(0), node, () => this.timeline.markSettled());
   }
 
-  calm(): void {
-    this.network.calm();
+  stopBackgroundFaults(): void {
+    this.network.stopBackgroundFaults();
   }
 
   async stop(): Promise<void> {
-    this.#stopped = true;
+    this.#isStopped = true;
     this.network.close();
   }
 
   readonly #randomSurvival: CrashSurvival = (pending, nextAppend) => ({
     operations: Math.floor(this.#crashes('operations that survive') * (pending + 1)),
-    torn: Math.floor(this.#crashes('torn bytes') * nextAppend),
+    tornBytes: Math.floor(this.#crashes('torn bytes') * nextAppend),
   });
 
-  #send(ways: ReadonlyMap<NodeId, Route>, to: NodeId, message: Message): void {
-    const way = ways.get(to);
-    if (way === undefined) throw new Error(`no peer is named ${JSON.stringify(to)}`);
-    this.network.send(way.link, serialise(message), false, deliverMessage, way);
+  #send(routes: ReadonlyMap<NodeId, Route>, to: NodeId, message: Message): void {
+    const route = routes.get(to);
+    if (route === undefined) throw new Error(`no peer is named ${JSON.stringify(to)}`);
+    this.network.send(route.link, serialise(message), false, deliverMessage, route);
   }
 
   #onEnded(node: NodeId, state: 'halted' | 'exited', reason: string): void {
     this.#requests.disconnect(node);
-    if (!this.#stopped) this.#options.onEvent({ node, state, reason });
+    if (!this.#isStopped) this.#options.onEvent({ node, state, reason });
   }
 }
 

@@ -5,7 +5,7 @@ import { MarkWaiters } from '../mark-waiters.ts';
 export class Marks extends MarkWaiters {
   readonly #counts = new Map<string, number>();
   /** When each mark was first reached. */
-  readonly times: { [mark: string]: number } = Object.create(null) as Marks['times'];
+  readonly firstReachedAt: { [mark: string]: number } = Object.create(null) as Marks['firstReachedAt'];
   readonly #now: () => number;
 
   constructor(now: () => number) {
@@ -17,9 +17,9 @@ export class Marks extends MarkWaiters {
     return Object.fromEntries([...this.#counts].sort(([a], [b]) => (a < b ? -1 : 1)));
   }
 
-  override reached(mark: string, node: NodeId): void {
+  override notifyReached(mark: string, node: NodeId): void {
     this.#counts.set(mark, (this.#counts.get(mark) ?? 0) + 1);
-    this.times[mark] ??= this.#now();
-    if (!this.isEmpty) super.reached(mark, node);
+    this.firstReachedAt[mark] ??= this.#now();
+    if (!this.isEmpty) super.notifyReached(mark, node);
   }
 }

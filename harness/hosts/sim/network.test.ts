@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { EventQueue } from './event-queue.ts';
 import { Network } from './network.ts';
-import type { Serialised } from './serialise.ts';
+import type { SerialisedMessage } from './serialise.ts';
 import { HEALTHY_SETTINGS, type NetworkSettings } from './settings.ts';
 
 const LINK = { from: 'n1', to: 'n2' };
@@ -20,9 +20,9 @@ function setUpNetwork(settings: Partial<NetworkSettings> = {}, seed = 1) {
   const times: number[] = [];
   const link = network.link('n1', 'n2');
   let count = 0;
-  const send = (once = false): void => {
+  const send = (isAtMostOnce = false): void => {
     const number = ++count;
-    network.send(link, message(10), once, () => {
+    network.send(link, message(10), isAtMostOnce, () => {
       arrived.push(number);
       times.push(queue.now);
     });
@@ -30,7 +30,7 @@ function setUpNetwork(settings: Partial<NetworkSettings> = {}, seed = 1) {
   return { queue, network, arrived, times, send };
 }
 
-const message = (size: number): Serialised => ({ json: null, size });
+const message = (size: number): SerialisedMessage => ({ json: null, size });
 
 const numbersUpTo = (n: number): number[] => Array.from({ length: n }, (_, i) => i + 1);
 
@@ -211,12 +211,12 @@ test('an extra message on one link does not change the timing of another', () =>
   expect(timesOn(5)).toEqual(timesOn(0));
 });
 
-test('after calm(), the network loses no message and has normal latency', () => {
+test('after background faults are stopped, the simulated network loses no message and has normal latency', () => {
   const { queue, network, arrived, times, send } = setUpNetwork({
     loss: 0.9,
     latency: { min: 500, max: 900 },
   });
-  network.calm();
+  network.stopBackgroundFaults();
   for (let i = 0; i < 50; i++) send();
   queue.run(1000);
   expect(arrived).toEqual(numbersUpTo(50));

@@ -12,23 +12,23 @@ import type { Message } from '../../../systems/contract.ts';
 import { createRandomDraw, type RandomDraw, type TraceListener } from './draws.ts';
 import type { SimEvent } from './event.ts';
 import type { EventQueue } from './event-queue.ts';
-import { serialise, type Serialised } from './serialise.ts';
+import { serialise, type SerialisedMessage } from './serialise.ts';
 import { HEALTHY_SETTINGS, type NetworkSettings } from './settings.ts';
 
 /** Maximum bytes held by a stalled link, and maximum messages in flight per link. The excess is dropped. */
 const MAX_STALLED_BYTES = 64 * 1024 * 1024;
-const MAX_IN_TRANSIT = 100_000;
+const MAX_MESSAGES_IN_FLIGHT = 100_000;
 /** Fraction of the latency range that the shortest link uses. The longest link uses the whole range. */
 const MIN_LATENCY_FRACTION = 0.2;
 /** Maximum extra delay of a reordered message, as a multiple of the maximum latency. */
 const REORDER_DELAY_FACTOR = 4;
 
 /** Delivers a message to its receiver. */
-export type DeliverMessage<Given> = (json: Message, given: Given) => void;
+export type DeliverMessage<Given> = (json: Message, argument: Given) => void;
 
 /** A message in flight. Doubles as its own arrival event, to save an allocation per message. */
 export interface MessageInFlight extends SimEvent {
-  readonly message: Serialised;
+  readonly message: SerialisedMessage;
   readonly deliver: DeliverMessage<unknown>;
   /** Argument for `deliver`. Storing it is cheaper than allocating a closure. */
   readonly receiver: unknown;
@@ -48,16 +48,16 @@ export class LinkState implements Link {
   readonly draw: RandomDraw;
   /** Fraction of the latency range that this link uses. */
   readonly latencyFraction: number;
-  cut: CutMode | undefined = undefined;
+  cutMode: CutMode | undefined = undefined;
   shape: Shape | undefined = undefined;
   /** Arrival time of the last in-order message. */
   lastArrivalTime = 0;
   readonly heldMessages: MessageInFlight[] = [];
   heldBytes = 0;
   inFlightCount = 0;
-  offered = 0;
-  delivered = 0;
-  mangled = 0;
+  offeredBytes = 0;
+  deliveredBytes = 0;
+  mangledCount = 0;
 
   constructor(link: Link, draw: RandomDraw) {
     this.from = link.from;
@@ -107,16 +107,16 @@ export class Network {
     return link;
   }
 
-  /** Sends a message and calls `deliver` per delivery. `once` prevents duplicates; `client` is for the listener. */
+  /** Sends a message and calls `deliver` per delivery. `isAtMostOnce` prevents duplicates; `client` is for the listener. */
   send<Given>(
     link: LinkState,
-    message: Serialised,
-    once: boolean,
+    message: SerialisedMessage,
+    isAtMostOnce: boolean,
     deliver: DeliverMessage<Given>,
-    given?: Given,
+    argument?: Given,
     client?: string,
   ): void {
-    link.offered += message.size;
+    link.offeredBytes += message.size;
     const { loss, duplicate, reorder } = this.#settings;
     const { shape } = link;
     const sent = this.listener === undefined ? 0 : this.#queue.now;
@@ -124,7 +124,7 @@ export class Network {
       link,
       message,
       deliver as DeliverMessage<unknown>,
-      given,
+      argument,
       sent,
       client,
     );
@@ -134,17 +134,17 @@ export class Network {
       return;
     }
     this.#dispatch(link, parcel, this.#withProbability(link, 'reorder', reorder, shape?.reorder));
-    if (!once && this.#withProbability(link, 'duplicate', duplicate, shape?.duplicate)) {
+    if (!isAtMostOnce && this.#withProbability(link, 'duplicate', duplicate, shape?.duplicate)) {
       const copy = serialise(message.json);
-      this.#dispatch(link, this.#createMessage(link, copy, parcel.deliver, given, sent, client), true);
+      this.#dispatch(link, this.#createMessage(link, copy, parcel.deliver, argument, sent, client), true);
     }
   }
 
   /** Delivers a message that has reached the end of its link, unless the link is cut. */
   admit(link: LinkState, parcel: MessageInFlight): void {
     const { json, size } = parcel.message;
-    if (link.cut !== undefined) {
-      if (link.cut !== 'stall' || link.heldBytes + size > MAX_STALLED_BYTES) {
+    if (link.cutMode !== undefined) {
+      if (link.cutMode !== 'stall' || link.heldBytes + size > MAX_STALLED_BYTES) {
         this.listener?.('cut', link, parcel);
         return;
       }
@@ -153,7 +153,7 @@ export class Network {
       link.heldBytes += size;
       return;
     }
-    link.delivered += size;
+    link.deliveredBytes += size;
     if (this.listener !== undefined) {
       this.#stalledMessages.delete(parcel);
       this.listener('ok', link, parcel);
@@ -162,16 +162,16 @@ export class Network {
   }
 
   cut(links: readonly Link[], mode: CutMode): void {
-    for (const link of this.#statesOf(links)) link.cut = mode;
+    for (const link of this.#statesOf(links)) link.cutMode = mode;
   }
 
   heal(links: readonly Link[]): void {
     for (const link of this.#statesOf(links)) {
-      link.cut = undefined;
-      const held = link.heldMessages.splice(0);
+      link.cutMode = undefined;
+      const heldMessages = link.heldMessages.splice(0);
       link.heldBytes = 0;
       // Resend the held messages in order, before any new message.
-      for (const parcel of held) this.#dispatch(link, parcel, false);
+      for (const parcel of heldMessages) this.#dispatch(link, parcel, false);
     }
   }
 
@@ -185,7 +185,7 @@ export class Network {
   }
 
   /** Removes background network faults, because recovery is only checked on a healthy network. */
-  calm(): void {
+  stopBackgroundFaults(): void {
     const { latency } = this.#settings;
     this.#settings = {
       ...HEALTHY_SETTINGS,
@@ -194,11 +194,15 @@ export class Network {
   }
 
   counters(links: readonly Link[]): readonly LinkCounters[] {
-    return this.#statesOf(links).map(({ offered, delivered, mangled }) => ({ offered, delivered, mangled }));
+    return this.#statesOf(links).map(({ offeredBytes, deliveredBytes, mangledCount }) => ({
+      offered: offeredBytes,
+      delivered: deliveredBytes,
+      mangled: mangledCount,
+    }));
   }
 
   #dispatch(link: LinkState, parcel: MessageInFlight, outOfOrder: boolean): void {
-    if (link.inFlightCount >= MAX_IN_TRANSIT) return;
+    if (link.inFlightCount >= MAX_MESSAGES_IN_FLIGHT) return;
     link.inFlightCount++;
     const time = this.#queue.now + this.#drawLatency(link, outOfOrder);
     if (!outOfOrder) link.lastArrivalTime = Math.max(link.lastArrivalTime, time);
@@ -208,7 +212,7 @@ export class Network {
 
   #createMessage(
     link: LinkState,
-    message: Serialised,
+    message: SerialisedMessage,
     deliver: DeliverMessage<unknown>,
     receiver: unknown,
     sent: number,
@@ -256,14 +260,19 @@ export class Network {
   }
 
   /**
-   * Decides at random whether a message is lost, duplicated or reordered, given the background probability (`always`)
+   * Decides at random whether a message is lost, duplicated or reordered, given the background probability (`baseProbability`)
    * and that of a fault (`shaped`). Draws no random number if both are 0.
    */
-  #withProbability(link: LinkState, what: string, always: number, shaped: number | undefined): boolean {
-    const chance = shaped === undefined ? always : 1 - (1 - always) * (1 - shaped);
-    if (chance <= 0 || link.draw(what) >= chance) return false;
+  #withProbability(
+    link: LinkState,
+    purpose: string,
+    baseProbability: number,
+    shaped: number | undefined,
+  ): boolean {
+    const chance = shaped === undefined ? baseProbability : 1 - (1 - baseProbability) * (1 - shaped);
+    if (chance <= 0 || link.draw(purpose) >= chance) return false;
     // Count the message as affected by a fault only while a fault shapes the link.
-    if (shaped !== undefined) link.mangled++;
+    if (shaped !== undefined) link.mangledCount++;
     return true;
   }
 

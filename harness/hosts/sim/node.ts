@@ -18,7 +18,7 @@ import type {
   SystemConfig,
   TimerId,
 } from '../../../systems/contract.ts';
-import { LOSE_ALL, SimDisk, type CrashSurvival } from './disk.ts';
+import { LOSE_ALL_UNSYNCED, SimDisk, type CrashSurvival } from './disk.ts';
 import type { RandomDraw } from './draws.ts';
 import type { SimEvent } from './event.ts';
 import type { EventQueue } from './event-queue.ts';
@@ -49,7 +49,7 @@ export interface SimNodeOptions {
 const callOnDisk = (node: Node, completion: DiskCompletion): void => node.onDisk(completion);
 
 interface Timer {
-  readonly due: number;
+  readonly dueTime: number;
   event: SimEvent | undefined;
 }
 
@@ -72,7 +72,7 @@ export class SimNode {
   /** Disk requests of the running handler that failed. */
   #failures: DiskCompletion[] = [];
   #isDeliveringFailure = false;
-  #skew: { readonly offset: number; readonly rate: number; readonly since: number } | undefined;
+  #skew: { readonly offset: number; readonly rate: number; readonly startTime: number } | undefined;
 
   constructor(options: SimNodeOptions) {
     const { id, queue, fsync } = options;
@@ -113,7 +113,7 @@ export class SimNode {
     this.#timers = new Map();
     this.#state = 'up';
     // Discard the unsynced data of a node that ended on its own.
-    this.disk.crash(LOSE_ALL);
+    this.disk.crash(LOSE_ALL_UNSYNCED);
     const { system, config } = this.#options;
     this.#runGuarded(
       (env: Env) => {
@@ -147,18 +147,26 @@ export class SimNode {
 
   /** Runs `handler` on the node, or queues it while the node is paused. Does nothing if the node is down. */
   runOnNode(handler: (node: Node) => void): void;
-  runOnNode<A>(handler: (node: Node, given: A) => void, given: A): void;
-  runOnNode<A, B>(handler: (node: Node, given: A, more: B) => void, given: A, more: B): void;
-  runOnNode<A, B>(handler: (node: Node, given: A, more: B) => void, given?: A, more?: B): void {
+  runOnNode<A>(handler: (node: Node, firstArg: A) => void, firstArg: A): void;
+  runOnNode<A, B>(handler: (node: Node, firstArg: A, secondArg: B) => void, firstArg: A, secondArg: B): void;
+  runOnNode<A, B>(
+    handler: (node: Node, firstArg: A, secondArg: B) => void,
+    firstArg?: A,
+    secondArg?: B,
+  ): void {
     if (this.#state === 'up') {
-      if (this.#node !== undefined) this.#runGuarded(handler, this.#node, given as A, more as B);
-    } else if (this.#state === 'paused') this.#deferCall(handler, given as A, more as B);
+      if (this.#node !== undefined) this.#runGuarded(handler, this.#node, firstArg as A, secondArg as B);
+    } else if (this.#state === 'paused') this.#deferCall(handler, firstArg as A, secondArg as B);
   }
 
   /** Separate from `runOnNode`, because capturing parameters in a closure would allocate on every call. */
-  #deferCall<A, B>(handler: (node: Node, given: A, more: B) => void, given: A, more: B): void {
+  #deferCall<A, B>(
+    handler: (node: Node, firstArg: A, secondArg: B) => void,
+    firstArg: A,
+    secondArg: B,
+  ): void {
     if (this.#deferredEvents.length < MAX_QUEUED_EVENTS)
-      this.#deferredEvents.push(() => this.runOnNode(handler, given, more));
+      this.#deferredEvents.push(() => this.runOnNode(handler, firstArg, secondArg));
   }
 
   status(): NodeStatus | undefined {
@@ -179,29 +187,35 @@ export class SimNode {
   /** Fires the node's earliest timer. */
   fireTimer(): void {
     let first: [TimerId, Timer] | undefined;
-    for (const timer of this.#timers) if (first === undefined || timer[1].due < first[1].due) first = timer;
+    for (const timer of this.#timers)
+      if (first === undefined || timer[1].dueTime < first[1].dueTime) first = timer;
     if (first === undefined) return;
     if (first[1].event !== undefined) this.#queue.cancel(first[1].event);
     this.#fireTimer(first[0], this.#generation);
   }
 
   set skew(skew: Skew | null) {
-    this.#skew = skew === null ? undefined : extendObject(skew, { since: this.#queue.now });
+    this.#skew = skew === null ? undefined : extendObject(skew, { startTime: this.#queue.now });
   }
 
   /** Returns the node's clock reading, in ms. */
   now(): number {
     const { now } = this.#queue;
     if (this.#skew === undefined) return now;
-    const { offset, rate, since } = this.#skew;
-    return since + (now - since) * rate + offset;
+    const { offset, rate, startTime } = this.#skew;
+    return startTime + (now - startTime) * rate + offset;
   }
 
   /** Runs node code. An exception ends the node, as it would end a process; nondeterminism ends the run. */
-  #runGuarded<A, B, C>(code: (given: A, more: B, last: C) => void, given: A, more: B, last: C): void {
+  #runGuarded<A, B, C>(
+    code: (firstArg: A, secondArg: B, last: C) => void,
+    firstArg: A,
+    secondArg: B,
+    last: C,
+  ): void {
     const generation = this.#generation;
     try {
-      runAsNode(this.id, code, given, more, last);
+      runAsNode(this.id, code, firstArg, secondArg, last);
     } catch (error) {
       if (error instanceof NondeterminismError) throw error;
       if (this.#generation === generation) this.#fail(error);
@@ -263,8 +277,8 @@ export class SimNode {
     const generation = this.#generation;
     const label = `${id} timer`;
     /** Throws outside a handler. Returns false if this `Env` belongs to an earlier generation of the node. */
-    const mustBeHandler = (what: string): boolean => {
-      assertInHandler(id, what);
+    const mustBeHandler = (apiName: string): boolean => {
+      assertInHandler(id, apiName);
       return this.#generation === generation;
     };
     return {
@@ -274,11 +288,11 @@ export class SimNode {
       setTimer: (delay) => {
         mustBeHandler('setTimer');
         const timer = ++this.#lastTimer;
-        const due = this.#queue.now + Math.max(0, delay);
+        const dueTime = this.#queue.now + Math.max(0, delay);
         const event = hasManualTimers
           ? undefined
-          : this.#queue.scheduleAt(due, label, this.#fireTimer, timer, generation);
-        this.#timers.set(timer, { due, event });
+          : this.#queue.scheduleAt(dueTime, label, this.#fireTimer, timer, generation);
+        this.#timers.set(timer, { dueTime, event });
         return timer;
       },
       cancelTimer: (timer) => {
@@ -293,9 +307,9 @@ export class SimNode {
       reply: (request, response) => {
         if (mustBeHandler('reply')) reply(id, request, response);
       },
-      random: (what) => {
+      random: (purpose) => {
         mustBeHandler('random');
-        return draw(what);
+        return draw(purpose);
       },
       disk: this.disk satisfies Disk,
       log: (event, data = {}) => runAsHarness(() => onLog?.(id, event, data)),

@@ -88,8 +88,9 @@ export class Requests {
 
   request(id: NodeId, body: Message, timeout: number, done: (answer: Answer) => void, client?: string): void {
     const connection = this.#connectionTo(id);
-    const isRefused = connection.requestLink.cut === 'reset' || connection.responseLink.cut === 'reset';
-    if (isRefused || (connection.node.node === undefined && connection.requestLink.cut === undefined)) {
+    const isRefused =
+      connection.requestLink.cutMode === 'reset' || connection.responseLink.cutMode === 'reset';
+    if (isRefused || (connection.node.node === undefined && connection.requestLink.cutMode === undefined)) {
       // The node is down, so the connection is refused after 1 ms.
       this.#queue.scheduleAt(this.#queue.now + 1, connection.refusalLabel, completeAsNotSent, done);
       return;
@@ -116,8 +117,8 @@ export class Requests {
 
   reply(from: NodeId, request: RequestId, response: Message): void {
     const connection = this.#connectionTo(from);
-    const asked = this.#openRequests[request - this.#firstRequestId];
-    const open = asked?.connection === connection ? asked : undefined;
+    const pendingRequest = this.#openRequests[request - this.#firstRequestId];
+    const open = pendingRequest?.connection === connection ? pendingRequest : undefined;
     this.#network.send(
       connection.responseLink,
       serialise(response),
@@ -147,19 +148,19 @@ export class Requests {
   }
 
   // These callbacks are shared by all requests, to avoid allocating closures for each.
-  readonly #onTimeout = (open: PendingRequest): void =>
-    this.#completeRequest(open, { kind: 'no-answer', why: 'timeout' });
-  readonly #onConnectionClosed = (_: Message, open: PendingRequest): void =>
-    this.#completeRequest(open, { kind: 'no-answer', why: 'closed' });
-  readonly #onAnswer = (body: Message, open: PendingRequest | undefined): void => {
-    if (open !== undefined) this.#completeRequest(open, { kind: 'reply', body });
+  readonly #onTimeout = (openRequest: PendingRequest): void =>
+    this.#completeRequest(openRequest, { kind: 'no-answer', why: 'timeout' });
+  readonly #onConnectionClosed = (_: Message, openRequest: PendingRequest): void =>
+    this.#completeRequest(openRequest, { kind: 'no-answer', why: 'closed' });
+  readonly #onAnswer = (body: Message, openRequest: PendingRequest | undefined): void => {
+    if (openRequest !== undefined) this.#completeRequest(openRequest, { kind: 'reply', body });
   };
 
-  #completeRequest(open: PendingRequest, answer: Answer): void {
-    const place = open.request - this.#firstRequestId;
-    if (this.#openRequests[place] !== open) return;
+  #completeRequest(openRequest: PendingRequest, answer: Answer): void {
+    const place = openRequest.request - this.#firstRequestId;
+    if (this.#openRequests[place] !== openRequest) return;
     this.#openRequests[place] = undefined;
-    this.#queue.cancel(open);
+    this.#queue.cancel(openRequest);
     while (
       this.#finishedCount < this.#openRequests.length &&
       this.#openRequests[this.#finishedCount] === undefined
@@ -170,7 +171,7 @@ export class Requests {
       this.#firstRequestId += this.#finishedCount;
       this.#finishedCount = 0;
     }
-    open.done(answer);
+    openRequest.done(answer);
   }
 
   #connectionTo(id: NodeId): NodeConnection {

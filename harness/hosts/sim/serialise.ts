@@ -6,18 +6,18 @@ import type { Json, Message } from '../../../systems/contract.ts';
 import { specializePerKind } from './copiers.ts';
 
 /** A copied message and its approximate encoded size in bytes. */
-export interface Serialised {
+export interface SerialisedMessage {
   readonly json: Message;
   readonly size: number;
 }
 
 /** Empty message that represents a connection close travelling over a link. */
-export const CLOSE_MESSAGE: Serialised = { json: null, size: 0 };
+export const CLOSE_MESSAGE: SerialisedMessage = { json: null, size: 0 };
 
 /** Running size of the message being copied, and the helpers that the recompiled `copyObject` needs. */
-const copyContext = { size: 0, copyOf, copyList, put };
+const copyContext = { size: 0, copyOf, copyList, put: setOwnProperty };
 
-export function serialise(message: Message): Serialised {
+export function serialise(message: Message): SerialisedMessage {
   copyContext.size = 0;
   const json = copyOf(message, true) ?? null;
   return { json, size: copyContext.size };
@@ -100,7 +100,11 @@ function copyObject(value: object, isMessage: boolean, to: typeof copyContext): 
 const copierOf = specializePerKind(copyObject);
 
 /** Sets an own property, even if `key` is `__proto__`. */
-function put(copy: { [key: string]: Json | Uint8Array }, key: string, value: Json | Uint8Array): void {
+function setOwnProperty(
+  copy: { [key: string]: Json | Uint8Array },
+  key: string,
+  value: Json | Uint8Array,
+): void {
   if (key === '__proto__') {
     Object.defineProperty(copy, key, { value, enumerable: true, configurable: true, writable: true });
   } else copy[key] = value;

@@ -19,13 +19,13 @@ export class VirtualTimeline implements Timeline {
     return this.#queue.now;
   }
 
-  after(ms: number, fire: () => void): () => void {
+  setTimer(ms: number, fire: () => void): () => void {
     const event = this.#queue.scheduleAfter(Math.max(0, ms), 'runner timer', fire);
     return () => this.#queue.cancel(event);
   }
 
-  soon(fire: () => void): () => void {
-    return this.after(0, fire);
+  setImmediate(fire: () => void): () => void {
+    return this.setTimer(0, fire);
   }
 
   sleepUntil(ms: number, signal: AbortSignal): Promise<void> {
@@ -33,7 +33,7 @@ export class VirtualTimeline implements Timeline {
     return new Promise((resolve) => {
       const wake = (): void => {
         signal.removeEventListener('abort', abort);
-        this.settled();
+        this.markSettled();
         resolve();
       };
       const sleeping = this.#queue.scheduleAt(ms, 'sleeper wakes', wake);
@@ -45,7 +45,7 @@ export class VirtualTimeline implements Timeline {
     });
   }
 
-  settled(): void {
+  markSettled(): void {
     this.#isSettled = true;
   }
 

@@ -10,7 +10,7 @@ import { Session, type Destination } from './session.ts';
 
 /** In ms. */
 const HEARTBEAT_INTERVAL_MS = 500;
-const CLOSE_TIMEOUT = 30_000;
+const CLOSE_TIMEOUT_MS = 30_000;
 
 export interface CommandReply {
   readonly status: number;
@@ -42,7 +42,7 @@ export class Agent {
   readonly #options: AgentOptions;
   readonly #control: Session;
   readonly #sessions = new Set<Session>();
-  readonly #pending = new Map<number, PendingCall>();
+  readonly #pendingCalls = new Map<number, PendingCall>();
   readonly #heartbeat: NodeJS.Timeout;
   #requestCount = 0;
   #unansweredHeartbeats = 0;
@@ -56,7 +56,7 @@ export class Agent {
     this.#options = options;
     this.#control = control;
     createInterface({ input: control.output }).on('line', (line) => this.#receive(line));
-    void control.closed.then((reason) => this.giveUp(reason ?? 'the shell exited'));
+    void control.whenClosed.then((reason) => this.giveUp(reason ?? 'the shell exited'));
     this.#heartbeat = setInterval(() => this.#sendHeartbeat(), HEARTBEAT_INTERVAL_MS);
   }
 
@@ -92,11 +92,11 @@ export class Agent {
   }
 
   /** Runs a script in the run's folder over a connection of its own, so that bulk data cannot delay heartbeats. */
-  async open(script: string): Promise<Session> {
+  async openSession(script: string): Promise<Session> {
     const setup = `${tagShellCommand(this.run + HELPER_TAG)}; umask 022; cd ${this.folder} || exit 1`;
     const session = await Session.open(this.#options.destination, setup, script);
     this.#sessions.add(session);
-    void session.closed.then(() => this.#sessions.delete(session));
+    void session.whenClosed.then(() => this.#sessions.delete(session));
     if (this.#endReason !== undefined) session.kill();
     return session;
   }
@@ -114,15 +114,15 @@ export class Agent {
   async close(): Promise<void> {
     this.#failPending(new Error(`the connection to ${this.name} is closed`));
     this.#control.input.end();
-    await withTimeout(CLOSE_TIMEOUT, this.#control.closed);
+    await withTimeout(CLOSE_TIMEOUT_MS, this.#control.whenClosed);
     this.#kill();
   }
 
   #failPending(error: Error): void {
     this.#endReason ??= error;
     clearInterval(this.#heartbeat);
-    for (const { reject } of this.#pending.values()) reject(error);
-    this.#pending.clear();
+    for (const { reject } of this.#pendingCalls.values()) reject(error);
+    this.#pendingCalls.clear();
   }
 
   #kill(): void {
@@ -140,20 +140,22 @@ export class Agent {
     if (this.#endReason !== undefined) return Promise.reject(this.#endReason);
     const id = ++this.#requestCount;
     this.#control.input.write(`${commandFor(id)}\n`);
-    return new Promise((resolve, reject) => this.#pending.set(id, { parts: {}, onPid, resolve, reject }));
+    return new Promise((resolve, reject) =>
+      this.#pendingCalls.set(id, { parts: {}, onPid, resolve, reject }),
+    );
   }
 
   #receive(line: string): void {
     const [id, kind = '', text = ''] = line.split(' ');
     if (kind === 'beat') this.#unansweredHeartbeats = 0;
-    const pending = this.#pending.get(Number(id));
+    const pending = this.#pendingCalls.get(Number(id));
     if (pending === undefined) return;
     const { parts } = pending;
     if (kind === 'pid') pending.onPid?.(Number(text));
     else if (kind !== 'end') parts[kind] = (parts[kind] ?? '') + text;
     else {
       const decoded = (base64 = ''): string => Buffer.from(base64, 'base64').toString().replace(/\n$/, '');
-      this.#pending.delete(Number(id));
+      this.#pendingCalls.delete(Number(id));
       pending.resolve({
         status: Number(parts['status']),
         stdout: decoded(parts['out']),

@@ -28,14 +28,14 @@ export async function findOtherRuns(agent: Agent): Promise<readonly OtherRun[]> 
 
 /** Resolves when no other run has claimed any of `ports`. An empty list stands for the whole machine. */
 export async function waitForFreePorts(agent: Agent, ports: readonly number[]): Promise<void> {
-  const began = performance.now();
+  const startTime = performance.now();
   const conflicts = (other: OtherRun): boolean =>
     ports.length === 0 || other.ports.length === 0 || other.ports.some((port) => ports.includes(port));
   for (;;) {
     const rival = (await findOtherRuns(agent)).find(conflicts);
     if (rival === undefined) return;
     // If two runs start at once and wait for each other, the one with the lower ID waits longer and gets the machine.
-    if (performance.now() - began > WAIT_TIMEOUT_MS * (agent.run < rival.run ? 1.5 : 1))
+    if (performance.now() - startTime > WAIT_TIMEOUT_MS * (agent.run < rival.run ? 1.5 : 1))
       throw new Error(
         `${agent.name} is in use by another Faultline run; runs can share a machine only if their ports differ and neither has a delay fault`,
       );

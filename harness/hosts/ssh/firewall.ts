@@ -10,7 +10,7 @@ import { findOtherRuns } from './claim.ts';
 import type { Machine } from './survey.ts';
 
 /** In ms. */
-const RENEWAL_INTERVAL = 1500;
+const RENEWAL_INTERVAL_MS = 1500;
 const PROTOCOLS = ['icmp', 'tcp', 'udp', 'sctp'];
 /** The sets of each link. `reverse_reset` is filled while the opposite direction is reset. */
 const LINK_SETS = ['stall', 'reset', 'reverse_reset'] as const;
@@ -100,7 +100,7 @@ export class Firewall {
     const hasCuts = sets.some(({ isOn }) => isOn);
     // If a renewal fails, the cut expires, and the counters show that the fault was not in effect.
     if (hasCuts)
-      this.#renewal = setTimeout(() => this.update().catch(() => undefined), RENEWAL_INTERVAL).unref();
+      this.#renewal = setTimeout(() => this.update().catch(() => undefined), RENEWAL_INTERVAL_MS).unref();
     const spared = hasCuts ? (await findOtherRuns(machine.agent)).flatMap((other) => other.ports) : [];
     const leased = PROTOCOLS.map((protocol) => `${protocol} timeout ${LEASE_SECONDS}s`);
     await this.#runNft([
@@ -130,7 +130,7 @@ export class Firewall {
   #rulesetText(): string {
     const sshPorts = `{ ${[...new Set(this.#options.machines.map(({ sshPort }) => sshPort))].join(', ')} }`;
     const passSsh = `tcp dport ${sshPorts} return; tcp sport ${sshPorts} return`;
-    const either = (match: string): string => `tcp ${match}; udp ${match}`;
+    const forTcpAndUdp = (match: string): string => `tcp ${match}; udp ${match}`;
     const peers = this.#peers.map(({ sources }) => `{ ${sources.join(', ')} }`);
     return `table ${this.#table} {
       set ports { type inet_service; }
@@ -139,15 +139,15 @@ export class Firewall {
       chain input {
         type filter hook input priority -10;
         iif lo return; ${passSsh}
-        ${either('dport @spared return')}; ${either('sport @spared return')}
+        ${forTcpAndUdp('dport @spared return')}; ${forTcpAndUdp('sport @spared return')}
         ${peers.map((addresses, index) => `ip saddr ${addresses} goto link${index + 2}`).join('\n')}
-        ${either('dport @ports goto link1')}
+        ${forTcpAndUdp('dport @ports goto link1')}
       }
       chain output {
         type filter hook output priority -10;
         oif lo return; ${passSsh}
         ${peers.map((addresses) => `ip daddr ${addresses} return`).join('\n')}
-        ${either('sport @ports goto link0')}
+        ${forTcpAndUdp('sport @ports goto link0')}
       }
     }`;
   }

@@ -21,7 +21,7 @@ import { surveyMachines, type ConnectedMachine, type Machine } from './survey.ts
 import { download, upload } from './transfer.ts';
 
 export class Machines implements Backend {
-  readonly lost: Promise<string>;
+  readonly whenControlLost: Promise<string>;
   readonly #run: SandboxRun;
   readonly #directory: string;
   readonly #settings: SshSettings;
@@ -39,10 +39,10 @@ export class Machines implements Backend {
     this.#settings = settings!;
     this.#uploads = (settings!.upload ?? []).map((path) => resolve(settings!.folder, path));
     this.#ports = new Set(ports);
-    this.lost = new Promise((resolve) => (this.#onLost = resolve));
+    this.whenControlLost = new Promise((resolve) => (this.#onLost = resolve));
   }
 
-  async up(): Promise<void> {
+  async setUp(): Promise<void> {
     const has = (name: string): boolean => this.#run.faults.some(({ fault }) => fault === name);
     const ports = [...this.#ports];
     // A network device has only one queueing discipline, so a run with delays needs the machines to itself.
@@ -72,7 +72,7 @@ export class Machines implements Backend {
     );
   }
 
-  async shown(folder: string, node: NodeId): Promise<string> {
+  async shortPathTo(folder: string, node: NodeId): Promise<string> {
     return this.#pathTranslator(node)(resolve(folder));
   }
 
@@ -80,7 +80,7 @@ export class Machines implements Backend {
     return Promise.reject(new Error('host ssh cannot inject disk faults'));
   }
 
-  place(node: NodeId): NodeSandbox {
+  sandboxOf(node: NodeId): NodeSandbox {
     const { agent, isRoot } = this.#machineOf(node);
     return createRemoteSandbox({ agent, isRoot, translate: this.#pathTranslator(node) });
   }
@@ -90,9 +90,9 @@ export class Machines implements Backend {
     return { at: (other, port) => `${addressOf(other)}:${port}`, address: addressOf(node), addressOf };
   }
 
-  reach(node: NodeId, port: number, by: 'clients' | 'harness'): Address {
+  addressFor(node: NodeId, port: number, caller: 'clients' | 'harness'): Address {
     const { settings, address } = this.#machineOf(node);
-    if (by === 'clients' && port > 0) this.#ports.add(port);
+    if (caller === 'clients' && port > 0) this.#ports.add(port);
     return { host: settings.at ?? address, port };
   }
 
@@ -112,7 +112,7 @@ export class Machines implements Backend {
     return this.#links.counters(links);
   }
 
-  async down(): Promise<void> {
+  async tearDown(): Promise<void> {
     await Promise.all(
       this.#connectedMachines.map(async ({ node, agent }) => {
         if (this.#machines.length > 0 && agent.isConnected)
@@ -125,7 +125,7 @@ export class Machines implements Backend {
     );
   }
 
-  /** Waits for every attempt, so that `down` closes all connections even if one fails. */
+  /** Waits for every attempt, so that `tearDown` closes all connections even if one fails. */
   async #connectAll(claimedPorts: readonly number[]): Promise<readonly ConnectedMachine[]> {
     const { folder, ssh = ['ssh'] } = this.#settings;
     const id = randomInt(1e6, 1e7);
@@ -159,15 +159,15 @@ export class Machines implements Backend {
 
   #pathTranslator(node: NodeId): (text: string) => string {
     return createPathTranslator({
-      remote: this.#machineOf(node).agent.folder,
-      local: resolve(this.#directory, node),
+      remoteFolder: this.#machineOf(node).agent.folder,
+      localFolder: resolve(this.#directory, node),
       planFolder: resolve(this.#settings.folder),
       uploads: this.#uploads,
     });
   }
 
   #machineOf(node: NodeId): Machine {
-    const machine = this.#machines.find((each) => each.node === node);
+    const machine = this.#machines.find((candidate) => candidate.node === node);
     if (machine === undefined) throw new Error(`no node is named ${JSON.stringify(node)}`);
     return machine;
   }

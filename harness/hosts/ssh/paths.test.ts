@@ -2,8 +2,8 @@ import { expect, test } from 'vitest';
 import { createPathTranslator } from './paths.ts';
 
 const translatePath = createPathTranslator({
-  remote: '/R',
-  local: '/my app/out/nodes/n1',
+  remoteFolder: '/R',
+  localFolder: '/my app/out/nodes/n1',
   planFolder: '/my app',
   uploads: ['/my app/server', '/my app/conf', '/build/a+b'],
 });

@@ -3,9 +3,9 @@ import { resolve } from 'node:path';
 
 export interface PathOptions {
   /** The run's folder on the machine. */
-  readonly remote: string;
-  /** The node's folder in the local run folder, which corresponds to `remote`. */
-  readonly local: string;
+  readonly remoteFolder: string;
+  /** The node's folder in the local run folder, which corresponds to `remoteFolder`. */
+  readonly localFolder: string;
   readonly planFolder: string;
   /** Absolute paths. Each is copied to the same path below `upload/`, so relative references between them still work. */
   readonly uploads: readonly string[];
@@ -17,12 +17,12 @@ export function isInside(path: string, folder: string): boolean {
 
 /** Returns a function that translates the paths in a text. Paths of anything that was not uploaded stay as they are. */
 export function createPathTranslator({
-  remote,
-  local,
+  remoteFolder,
+  localFolder,
   planFolder,
   uploads,
 }: PathOptions): (text: string) => string {
-  const roots = [local, planFolder, ...uploads]
+  const roots = [localFolder, planFolder, ...uploads]
     .toSorted((a, b) => b.length - a.length)
     .map((root) => root.replaceAll(/[.*+?^${}()|[\]\\]/g, '\\$&'));
   // A path starts a word, or follows a separator, a short option such as `-I`, or `file://`.
@@ -34,11 +34,11 @@ export function createPathTranslator({
     text.replaceAll(paths, (found) => {
       const path = resolve(found);
       const slash = found.endsWith('/') ? '/' : '';
-      if (isInside(path, remote)) return found;
-      if (isInside(path, local)) return remote + path.slice(local.length) + slash;
+      if (isInside(path, remoteFolder)) return found;
+      if (isInside(path, localFolder)) return remoteFolder + path.slice(localFolder.length) + slash;
       const isCopied = uploads.some((upload) => isInside(path, upload));
       return isCopied || (path === planFolder && uploads.length > 0)
-        ? `${remote}/upload${path}${slash}`
+        ? `${remoteFolder}/upload${path}${slash}`
         : found;
     });
 }

@@ -36,7 +36,9 @@ export async function resolveRemoteRelease(
       return [...inBin.map((folder) => `${folder}/${posix.basename(name)}`), translate(name)];
     const isOfRelease = bin !== undefined && isTool !== true;
     const folders = isOfRelease ? inBin : [...preferred, ...first, ...site.path.split(':'), ...paths];
-    return folders.flatMap((folder) => [name, ...aliases].map((each) => `${folder}/${each}`));
+    return folders.flatMap((folder) =>
+      [name, ...aliases].map((candidateName) => `${folder}/${candidateName}`),
+    );
   };
 
   const resolved = await Promise.all(

@@ -22,7 +22,7 @@ export interface RemoteNodeOptions {
 }
 
 export function createRemoteSandbox({ agent, isRoot, translate }: RemoteNodeOptions): NodeSandbox {
-  const all = new RemoteProcesses(agent);
+  const remoteProcesses = new RemoteProcesses(agent);
   const parts = new Map<string, RemoteProcesses>();
   const outputs = new Map<string, FollowedFile>();
   const quoted = (text: string): string => shellWord(translate(text));
@@ -31,17 +31,21 @@ export function createRemoteSandbox({ agent, isRoot, translate }: RemoteNodeOpti
 
   const machineFor = (processes: RemoteProcesses): NodeMachine => ({
     isRoot,
-    async run(argv, { cwd = '.', env = {}, timeout = 0, shownAs = argv } = {}) {
-      const began = performance.now();
+    async run(argv, { cwd = '.', env = {}, timeout = 0, displayArgv = argv } = {}) {
+      const startTime = performance.now();
       const { status, stdout, stderr } = await agent.request(
         `cd ${quoted(cwd)} && exec timeout -s KILL ${timeout / 1000} ${commandLine({ argv, env })}`,
       );
       if (status === 0) return stdout;
-      const isLate = status === TIMEOUT_EXIT_STATUS && timeout > 0 && performance.now() - began >= timeout;
-      const how = isLate ? `timed out after ${timeout / 1000} s` : `exited with code ${status}`;
-      const command = elideMiddle(shownAs.map(shellWord).join(' '));
+      const isLate =
+        status === TIMEOUT_EXIT_STATUS && timeout > 0 && performance.now() - startTime >= timeout;
+      const exitDescription = isLate ? `timed out after ${timeout / 1000} s` : `exited with code ${status}`;
+      const command = elideMiddle(displayArgv.map(shellWord).join(' '));
       throw new Error(
-        describeFailure(`\`${command}\` on ${agent.name} ${how}`, `${stdout}\n${stderr}`.split('\n')),
+        describeFailure(
+          `\`${command}\` on ${agent.name} ${exitDescription}`,
+          `${stdout}\n${stderr}`.split('\n'),
+        ),
       );
     },
     async writeFile(path, text) {
@@ -65,15 +69,15 @@ export function createRemoteSandbox({ agent, isRoot, translate }: RemoteNodeOpti
   });
 
   return {
-    processes: all,
-    machine: machineFor(all),
-    part(name) {
-      if (!parts.has(name)) parts.set(name, all.addProcess());
+    processes: remoteProcesses,
+    machine: machineFor(remoteProcesses),
+    namedProcess(name) {
+      if (!parts.has(name)) parts.set(name, remoteProcesses.addProcess());
       const processes = parts.get(name)!;
       return { processes, machine: machineFor(processes) };
     },
-    within: [],
+    commandPrefix: [],
     env: {},
-    began: () => undefined,
+    onSpawned: () => undefined,
   };
 }

@@ -11,7 +11,7 @@ interface SharedNodeState {
   readonly tags: Set<string>;
   readonly paused: Set<string>;
   /** Resolves when every process that was started has its tag, so that a signal cannot miss one. */
-  started: Promise<unknown>;
+  whenStarted: Promise<unknown>;
 }
 
 export class RemoteProcesses implements NodeProcesses {
@@ -20,13 +20,13 @@ export class RemoteProcesses implements NodeProcesses {
   /** Undefined in the handle for all processes of the node. */
   readonly #tag: string | undefined;
 
-  constructor(agent: Agent, part?: { readonly tag: string; readonly shared: SharedNodeState }) {
+  constructor(agent: Agent, part?: { readonly tag: string; readonly sharedState: SharedNodeState }) {
     this.#agent = agent;
     this.#tag = part?.tag;
-    this.#sharedState = part?.shared ?? {
+    this.#sharedState = part?.sharedState ?? {
       tags: new Set(['000']),
       paused: new Set(),
-      started: Promise.resolve(),
+      whenStarted: Promise.resolve(),
     };
   }
 
@@ -34,7 +34,7 @@ export class RemoteProcesses implements NodeProcesses {
   addProcess(): RemoteProcesses {
     const tag = String(this.#sharedState.tags.size).padStart(HELPER_TAG.length, '0');
     this.#sharedState.tags.add(tag);
-    return new RemoteProcesses(this.#agent, { tag, shared: this.#sharedState });
+    return new RemoteProcesses(this.#agent, { tag, sharedState: this.#sharedState });
   }
 
   /** Runs a script that becomes the main process. Both promises reject if the connection is lost. */
@@ -45,7 +45,7 @@ export class RemoteProcesses implements NodeProcesses {
     const announced = new Promise<number>((resolve) => (onPid = resolve));
     const status = this.#agent.start(tag, script, (pid) => onPid(pid));
     const pid = Promise.race([announced, status.then(() => Number.NaN)]);
-    this.#sharedState.started = Promise.allSettled([this.#sharedState.started, pid]);
+    this.#sharedState.whenStarted = Promise.allSettled([this.#sharedState.whenStarted, pid]);
     return { pid, status };
   }
 
@@ -88,7 +88,7 @@ export class RemoteProcesses implements NodeProcesses {
   }
 
   async #sendSignal(name: string, pendingStates: string): Promise<void> {
-    await this.#sharedState.started;
+    await this.#sharedState.whenStarted;
     await this.#agent.requestOutput(`signal ${name} '${this.#processPattern}' '${pendingStates}'`);
   }
 }

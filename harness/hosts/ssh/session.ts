@@ -7,7 +7,7 @@ import { withTimeout } from '../../../systems/programs/wire/within.ts';
 /** Precedes the script's output, because login scripts may print text of their own. */
 const OUTPUT_MARKER = 'faultline-session\n';
 /** In ms. Covers a jump host, and a key that waits for a touch. */
-const OPEN_TIMEOUT = 60_000;
+const OPEN_TIMEOUT_MS = 60_000;
 const MAX_ERROR_LENGTH = 2000;
 
 /** `ssh` uses the first value of an option, so the plan's own options take precedence over these. */
@@ -38,7 +38,7 @@ export class Session {
   /** The script's output. Must be read. */
   readonly output: Readable;
   /** Resolves when `ssh` has exited: with undefined if the script succeeded, or else with the reason. */
-  readonly closed: Promise<string | undefined>;
+  readonly whenClosed: Promise<string | undefined>;
   readonly #child: ChildProcessWithoutNullStreams;
 
   private constructor({ command: [program = '', ...args], cwd, name }: Destination) {
@@ -50,7 +50,7 @@ export class Session {
     child.stderr
       .setEncoding('utf8')
       .on('data', (text: string) => (errors = (errors + text).slice(-MAX_ERROR_LENGTH)));
-    this.closed = new Promise((resolve) => {
+    this.whenClosed = new Promise((resolve) => {
       child.once('error', (error) => resolve(`cannot run ${program}: ${error.message}`));
       child.once('close', (code, signal) => {
         const lines = errors.trim().split(/\s*\n\s*/);
@@ -67,11 +67,11 @@ export class Session {
       const session = new Session(destination);
       // The shell parses the whole group before it runs any of it, so it consumes none of the later input.
       session.input.write(`{\n${setup}\necho ${OUTPUT_MARKER}${script}\n}\n`);
-      const closed = session.closed.then((reason) => reason ?? 'the login did not start a shell');
-      const problem = await withTimeout(OPEN_TIMEOUT, Promise.race([session.#waitForGreeting(), closed]));
+      const closed = session.whenClosed.then((reason) => reason ?? 'the login did not start a shell');
+      const problem = await withTimeout(OPEN_TIMEOUT_MS, Promise.race([session.#waitForGreeting(), closed]));
       if (problem === null) return session;
       session.kill();
-      throw new Error(problem ?? `no response within ${OPEN_TIMEOUT / 1000} s`);
+      throw new Error(problem ?? `no response within ${OPEN_TIMEOUT_MS / 1000} s`);
     });
   }
 

@@ -29,8 +29,10 @@ export interface Machine extends MachineFacts {
   readonly devices: readonly string[];
 }
 
-export async function surveyMachines(connected: readonly ConnectedMachine[]): Promise<readonly Machine[]> {
-  const all = await Promise.all(connected.map(fetchMachineFacts));
+export async function surveyMachines(
+  connectedMachines: readonly ConnectedMachine[],
+): Promise<readonly Machine[]> {
+  const all = await Promise.all(connectedMachines.map(fetchMachineFacts));
   for (const [index, machine] of all.entries()) {
     const { name } = machine.agent;
     for (const other of all.slice(0, index)) {
@@ -53,8 +55,8 @@ export async function surveyMachines(connected: readonly ConnectedMachine[]): Pr
   return machines;
 }
 
-async function fetchMachineFacts(connected: ConnectedMachine): Promise<MachineFacts> {
-  const { agent, settings } = connected;
+async function fetchMachineFacts(connectedMachine: ConnectedMachine): Promise<MachineFacts> {
+  const { agent, settings } = connectedMachine;
   const lines = await agent.requestOutput(
     'printf "%s\\n" "$SSH_CONNECTION" "$(id -u)" "$PATH" "$(cat /proc/sys/kernel/random/boot_id) $network"; ip -4 -o address',
   );
@@ -71,23 +73,23 @@ async function fetchMachineFacts(connected: ConnectedMachine): Promise<MachineFa
     throw new Error(
       `${agent.name} does not have the address ${address}; for an address behind NAT, use \`at\``,
     );
-  return { ...connected, address, client, sshPort: Number(port), isRoot: uid === '0', path, identity };
+  return { ...connectedMachine, address, client, sshPort: Number(port), isRoot: uid === '0', path, identity };
 }
 
-async function withRoutes(machine: MachineFacts, all: readonly MachineFacts[]): Promise<Machine> {
+async function withRoutes(machine: MachineFacts, machineFacts: readonly MachineFacts[]): Promise<Machine> {
   const { agent, address, client } = machine;
-  const peers = all.filter((other) => other !== machine).map((other) => other.address);
+  const peers = machineFacts.filter((other) => other !== machine).map((other) => other.address);
   const routes = await agent
     .requestOutput(`for to in ${peers.join(' ')}; do ip route get $to || exit 1; done`)
     .catch((error: Error) => {
       throw new Error(`no route between the machines: ${error.message}`);
     });
-  const back = isIPv4(client) ? (await agent.request(`ip route get ${client}`)).stdout : '';
+  const returnRoute = isIPv4(client) ? (await agent.request(`ip route get ${client}`)).stdout : '';
   const valuesOf = (word: string, text: string): string[] =>
     [...text.matchAll(new RegExp(` ${word} (\\S+)`, 'g'))].map(([, value]) => value!);
   return {
     ...machine,
     sources: [...new Set([address, ...valuesOf('src', routes)])],
-    devices: [...new Set(valuesOf('dev', `${routes}\n${back}`))].filter((device) => device !== 'lo'),
+    devices: [...new Set(valuesOf('dev', `${routes}\n${returnRoute}`))].filter((device) => device !== 'lo'),
   };
 }

@@ -7,12 +7,14 @@ import { MAX_OUTPUT_BYTES } from '../os/output-limit.ts';
 import type { Agent } from './agent.ts';
 
 /** How long to wait for the rest of a program's output after the program has ended, in ms. */
-const CATCH_UP_TIMEOUT = 10_000;
+const CATCH_UP_TIMEOUT_MS = 10_000;
 
 /** Copies each of the absolute `paths` to the same path below `upload/`. Follows symbolic links. */
 export async function upload(agent: Agent, paths: readonly string[], planFolder: string): Promise<void> {
   if (paths.length === 0) return;
-  const session = await agent.open(`mkdir -p ${shellWord(`upload${planFolder}`)}; exec tar -xof - -C upload`);
+  const session = await agent.openSession(
+    `mkdir -p ${shellWord(`upload${planFolder}`)}; exec tar -xof - -C upload`,
+  );
   session.output.resume();
   const tar = execa('tar', ['-chf', '-', '-C', '/', ...paths.map((path) => `.${path}`)], {
     // Keeps macOS from adding a file of attributes for each file.
@@ -22,7 +24,7 @@ export async function upload(agent: Agent, paths: readonly string[], planFolder:
     reject: false,
   });
   tar.stdout.pipe(session.input);
-  const problem = await session.closed;
+  const problem = await session.whenClosed;
   if (problem === undefined) tar.stdout.unpipe().resume();
   else tar.kill();
   const { failed, isTerminated, stderr, shortMessage } = await tar;
@@ -36,13 +38,13 @@ export async function upload(agent: Agent, paths: readonly string[], planFolder:
  * there. Call after the node has ended.
  */
 export async function download(agent: Agent, patterns: readonly string[], folder: string): Promise<void> {
-  const wanted = ['assertions/*', ...patterns.map((pattern) => `files/${pattern}`)].join(' ');
-  const list = `set --; for file in ${wanted}; do [ ! -e "$file" ] || set -- "$@" "$file"; done`;
+  const pathPatterns = ['assertions/*', ...patterns.map((pattern) => `files/${pattern}`)].join(' ');
+  const list = `set --; for file in ${pathPatterns}; do [ ! -e "$file" ] || set -- "$@" "$file"; done`;
   if ((await agent.requestOutput(`mv data files; ${list}; echo $#`)) === '0') return;
-  const session = await agent.open(`${list}; exec tar -cf - "$@"`);
+  const session = await agent.openSession(`${list}; exec tar -cf - "$@"`);
   const tar = await execa('tar', ['-xof', '-', '-C', folder], { input: session.output, reject: false });
   if (tar.failed) session.kill();
-  const problem = tar.failed ? tar.stderr : await session.closed;
+  const problem = tar.failed ? tar.stderr : await session.whenClosed;
   if (problem !== undefined) throw new Error(`cannot download from ${agent.name}: ${problem}`);
 }
 
@@ -63,9 +65,9 @@ export class FollowedFile {
     this.#agent = agent;
     this.#name = name;
     const follow = async (): Promise<string> => {
-      const session = await agent.open(`: >>${name}; exec tail -c +1 -f ${name}`);
+      const session = await agent.openSession(`: >>${name}; exec tail -c +1 -f ${name}`);
       session.output.on('data', (chunk: Buffer) => this.#append(local, chunk)).resume();
-      return (await session.closed) ?? 'tail exited';
+      return (await session.whenClosed) ?? 'tail exited';
     };
     // Without the output, marks would silently be missed.
     void follow()
@@ -80,7 +82,7 @@ export class FollowedFile {
       this.#onData = () => void (this.#receivedBytes >= size && resolve());
       this.#onData();
     });
-    await withTimeout(CATCH_UP_TIMEOUT, arrived);
+    await withTimeout(CATCH_UP_TIMEOUT_MS, arrived);
   }
 
   #append(local: string, chunk: Buffer): void {

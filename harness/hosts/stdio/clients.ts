@@ -9,10 +9,10 @@ import { INIT_CLIENT, type Network } from './network.ts';
 /** The clock and timers of the clients, in ms. */
 export interface ClientTime {
   now(): number;
-  after(ms: number, fire: () => void): () => void;
+  setTimer(ms: number, fire: () => void): () => void;
 }
 
-const REAL_TIME: ClientTime = { now: () => performance.now(), after: setTimer };
+const REAL_TIME: ClientTime = { now: () => performance.now(), setTimer };
 
 export class Clients {
   readonly #nodes: readonly NodeId[];
@@ -37,7 +37,7 @@ export class Clients {
       nodes: this.#nodes,
       home: this.#nodes[number % this.#nodes.length]!,
       now: () => this.#time.now(),
-      after: (ms, fire) => this.#time.after(ms, fire),
+      after: (ms, fire) => this.#time.setTimer(ms, fire),
       random: () => draw(),
       request,
     };
@@ -55,12 +55,12 @@ export class Clients {
   }
 
   /** Returns the request function of a new client. */
-  #connect(time: ClientTime, known?: string): ClientEnv['request'] {
+  #connect(time: ClientTime, existingName?: string): ClientEnv['request'] {
     const waiting = new Map<Json | undefined, (answer: Answer) => void>();
     let name: string | undefined;
     let last = 0;
     const join = (): string => {
-      const joined = known ?? `c${++this.#nameCounter}`;
+      const joined = existingName ?? `c${++this.#nameCounter}`;
       this.#network.attach(joined, ({ body }) => {
         // Ignore a response that arrives after its request timed out.
         waiting.get(body['in_reply_to'])?.({ kind: 'reply', body });
@@ -71,14 +71,14 @@ export class Clients {
     return (node, body: Asked, timeout, done) => {
       name ??= join();
       const id = ++last;
-      const answer = (given: Answer): void => {
+      const answer = (givenAnswer: Answer): void => {
         if (!waiting.delete(id)) return;
         cancel();
         this.#timeouts.delete(cancel);
-        done(given);
+        done(givenAnswer);
       };
       waiting.set(id, answer);
-      const cancel = time.after(timeout, () => answer({ kind: 'no-answer', why: 'timeout' }));
+      const cancel = time.setTimer(timeout, () => answer({ kind: 'no-answer', why: 'timeout' }));
       this.#timeouts.add(cancel);
       this.#network.send({ src: name, dest: node, body: { ...(body as MessageBody), msg_id: id } });
     };

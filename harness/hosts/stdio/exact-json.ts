@@ -38,9 +38,9 @@ function parseWith(text: string, rewrite: (number: string) => string): Json {
 
 /** Returns one spelling for each decimal number: positional, without redundant zeros. */
 function canonicalDecimal(token: string): string {
-  const [, sign = '', whole = '', fraction = '', exponent = '0'] =
+  const [, sign = '', integerPart = '', fraction = '', exponent = '0'] =
     /^(-?)(\d+)(?:\.(\d+))?(?:[eE]([+-]?\d+))?$/.exec(token) ?? [];
-  const padded = `${whole}${fraction}`.replace(/^0+/, '');
+  const padded = `${integerPart}${fraction}`.replace(/^0+/, '');
   let end = padded.length;
   while (padded[end - 1] === '0') end--;
   if (end === 0) return '0';
@@ -49,6 +49,6 @@ function canonicalDecimal(token: string): string {
   const zeros = Number(power);
   if (Math.abs(zeros) > MAX_ZEROS) return `${sign}${digits}e${power}`;
   if (zeros >= 0) return `${sign}${digits}${'0'.repeat(zeros)}`;
-  const wide = digits.padStart(1 - zeros, '0');
-  return `${sign}${wide.slice(0, zeros)}.${wide.slice(zeros)}`;
+  const paddedDigits = digits.padStart(1 - zeros, '0');
+  return `${sign}${paddedDigits.slice(0, zeros)}.${paddedDigits.slice(zeros)}`;
 }

@@ -33,7 +33,7 @@ const TOPOLOGY_TIMEOUT_MS = 5000;
 
 export interface StdioHostOptions extends Pick<
   HostOptions,
-  'nodes' | 'directory' | 'seed' | 'branching' | 'onEvent' | 'onMisfit'
+  'nodes' | 'directory' | 'seed' | 'branching' | 'onEvent' | 'onProtocolError'
 > {
   readonly command: Command;
   /** Whether the nodes use `protocol: labrpc`. */
@@ -131,14 +131,14 @@ class StdioHost implements Host {
     this.#clients = new Clients(nodes, this.#network, lockstep?.timeline, branching);
     this.#setupClient = this.#clients.setupClient();
     lockstep?.setRouter(({ from, message, line }) => this.#routeMessage(from, message, line));
-    const turn = new EndOfTurn();
+    const endOfTurn = new EndOfTurn();
     for (const id of lab ? [...nodes, CLERKS_PROCESS] : nodes) {
       const node = new Node({
         id,
         command,
         directory: join(directory, id),
         supervisor: this.#supervisor,
-        endOfTurn: turn,
+        endOfTurn,
         now: lockstep?.wallTime,
         onOutput: onOutput && ((line) => onOutput(id, line)),
         onMessage: (message, line) => {
@@ -147,7 +147,7 @@ class StdioHost implements Host {
             this.#routeMessage(id, message, line);
           else lockstep.receive(id, message, line);
         },
-        onMalformedLine: (line, why) => this.#reportProblem(id, why, `${truncate(line)}: ${why}`),
+        onMalformedLine: (line, reason) => this.#reportProblem(id, reason, `${truncate(line)}: ${reason}`),
         onEnd: (reason) => this.#onEnded(id, reason),
       });
       this.#nodes.set(id, node);
@@ -170,7 +170,7 @@ class StdioHost implements Host {
   }
 
   async start(): Promise<void> {
-    await this.#supervisor?.ready();
+    await this.#supervisor?.waitUntilReady();
     for (const [id, node] of this.#nodes) {
       this.#startingNodes.add(id);
       node.start();
@@ -253,9 +253,9 @@ class StdioHost implements Host {
     });
   }
 
-  calm(): void {
+  stopBackgroundFaults(): void {
     this.#options.lockstep?.limitToRealTime();
-    this.#network.calm();
+    this.#network.stopBackgroundFaults();
   }
 
   traffic(): Json {
@@ -277,11 +277,11 @@ class StdioHost implements Host {
     const answer = await this.#awaitResponse(id, body, INIT_TIMEOUT_MS);
     if (answer?.['type'] === 'init_ok' || this.#options.signal?.aborted === true) return;
     this.#checkAlive(id);
-    const how =
+    const failureText =
       answer === undefined
         ? `did not answer \`init\` within ${INIT_TIMEOUT_MS / 1000} s (is stdout flushed after each message?)`
         : `answered \`init\` with ${jsonText(answer)}, not with {"type":"init_ok",…}`;
-    throw new SetupError(describeFailure(`${id} ${how}`, this.#node(id).recentLines));
+    throw new SetupError(describeFailure(`${id} ${failureText}`, this.#node(id).recentLines));
   }
 
   #checkAlive(id: NodeId): void {
@@ -328,11 +328,11 @@ class StdioHost implements Host {
       this.#reportProblem(from, 'dest', `it sent to "${truncate(dest)}", and there is no node of that name`);
   }
 
-  #reportProblem(node: NodeId, kind: string, what: string): void {
+  #reportProblem(node: NodeId, kind: string, description: string): void {
     const key = `${node} ${kind}`;
     if (this.#reportedProblems.has(key)) return;
     this.#reportedProblems.add(key);
-    this.#options.onMisfit?.(node, what);
+    this.#options.onProtocolError?.(node, description);
   }
 
   #onEnded(node: NodeId, reason: string): void {

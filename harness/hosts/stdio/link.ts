@@ -8,12 +8,12 @@ const REORDER_DELAY_MS = { min: 10, max: 100 } as const;
 export class Link {
   mode: 'open' | CutMode = 'open';
   shape: Shape | null = null;
-  /** `offered` and `delivered` count bytes; `mangled` counts lost, duplicated or reordered messages. */
-  offered = 0;
-  delivered = 0;
-  mangled = 0;
+  /** `offeredBytes` and `deliveredBytes` count bytes; `mangledCount` counts lost, duplicated or reordered messages. */
+  offeredBytes = 0;
+  deliveredBytes = 0;
+  mangledCount = 0;
   /** Deliveries that wait for a stalled link to be healed. */
-  readonly held: (() => void)[] = [];
+  readonly heldDeliveries: (() => void)[] = [];
   readonly #random: () => number;
 
   /** Each link has its own random stream, so its behaviour does not depend on other links. */
@@ -35,16 +35,16 @@ export class Link {
     const isLost = this.#withProbability(probabilityOfEither(loss, shape?.loss));
     const isTwice = this.#withProbability(probabilityOfEither(duplicate, shape?.duplicate));
     const isLate = this.#withProbability(probabilityOfEither(reorder, shape?.reorder));
-    if (isLost || isTwice || isLate) this.mangled++;
+    if (isLost || isTwice || isLate) this.mangledCount++;
     if (isLost) return [];
     const added = shape === null ? 0 : shape.delay + this.#random() * shape.jitter;
-    const held = isLate
+    const reorderDelay = isLate
       ? REORDER_DELAY_MS.min + this.#random() * (REORDER_DELAY_MS.max - REORDER_DELAY_MS.min)
       : 0;
     const copies = isTwice ? 2 : 1;
     return Array.from({ length: copies }, () => {
-      const usual = this.#drawLatency(latency, spread);
-      return Math.max(usual, Math.min(usual + added, longest)) + held;
+      const baseLatency = this.#drawLatency(latency, spread);
+      return Math.max(baseLatency, Math.min(baseLatency + added, longest)) + reorderDelay;
     });
   }
 

@@ -15,7 +15,7 @@ import type { Message } from './message.ts';
 /** A process that computes after receiving a line. */
 export interface Worker {
   /** Returns whether the worker is idle or has ended. */
-  isAtRest(): Promise<boolean>;
+  isIdle(): Promise<boolean>;
 }
 
 interface ReceivedMessage {
@@ -45,11 +45,11 @@ export class Lockstep {
   #receivedMessages: ReceivedMessage[] = [];
   #wakeMessageWaiter = (): void => undefined;
   /** Real and virtual time at which pacing began, in ms. */
-  #pacingStart: { readonly real: number; readonly virtual: number } | undefined;
-  #routeMessage: (heard: ReceivedMessage) => void = () => undefined;
+  #pacingStart: { readonly realTime: number; readonly virtualTime: number } | undefined;
+  #routeMessage: (receivedMessage: ReceivedMessage) => void = () => undefined;
 
   /** Sets the callback that routes the nodes' messages. */
-  setRouter(carry: (heard: ReceivedMessage) => void): void {
+  setRouter(carry: (receivedMessage: ReceivedMessage) => void): void {
     this.#routeMessage = carry;
   }
 
@@ -66,18 +66,18 @@ export class Lockstep {
   /** Suspends events until `work`, which takes real time, has settled. */
   suspendDuring<T>(work: Promise<T>): Promise<T> {
     this.#pendingWork.add(work);
-    const over = (): void => void this.#pendingWork.delete(work);
-    work.then(over, over);
+    const onSettled = (): void => void this.#pendingWork.delete(work);
+    work.then(onSettled, onSettled);
     return work;
   }
 
   /** From now on virtual time is no faster than real time. */
   limitToRealTime(): void {
-    this.#pacingStart ??= { real: performance.now(), virtual: this.queue.now };
+    this.#pacingStart ??= { realTime: performance.now(), virtualTime: this.queue.now };
   }
 
   /** Advances virtual time until `work` settles, up to `limit` ms. */
-  async drive<T>(limit: number, work: Promise<T>): Promise<T> {
+  async runUntilSettled<T>(limit: number, work: Promise<T>): Promise<T> {
     const end = { reached: false };
     const done = (): void => void (end.reached = true);
     work.then(done, done);
@@ -85,17 +85,17 @@ export class Lockstep {
     for (;;) {
       await this.#waitUntilIdle();
       if (end.reached) return work;
-      const took = performance.now() - start;
-      if (took > REAL_TIME_LIMIT.least + REAL_TIME_LIMIT.times * this.queue.now)
-        throw new SetupError(slowRunError(this.queue.now, took));
-      const ahead = this.#timeUntilDue;
-      if (ahead > 0) {
-        await this.#waitForMessage(ahead);
+      const elapsedMs = performance.now() - start;
+      if (elapsedMs > REAL_TIME_LIMIT.least + REAL_TIME_LIMIT.times * this.queue.now)
+        throw new SetupError(slowRunError(this.queue.now, elapsedMs));
+      const timeUntilDue = this.#timeUntilDue;
+      if (timeUntilDue > 0) {
+        await this.#waitForMessage(timeUntilDue);
         continue;
       }
       if (!this.queue.step(limit))
         throw new Error(`the run did not end within ${limit / 1000} s of virtual time`);
-      if (ahead < -MAX_LAG_MS)
+      if (timeUntilDue < -MAX_LAG_MS)
         while (!this.timeline.consumeSettledFlag() && this.#timeUntilDue < 0 && this.queue.step(limit));
     }
   }
@@ -109,8 +109,7 @@ export class Lockstep {
     }
     if (this.#wokenWorkers.size === 0 && this.#receivedMessages.length === 0) return;
     const deadline = performance.now() + TIMEOUT_MS;
-    for (const worker of this.#wokenWorkers)
-      while (!(await worker.isAtRest()) && performance.now() < deadline);
+    for (const worker of this.#wokenWorkers) while (!(await worker.isIdle()) && performance.now() < deadline);
     this.#wokenWorkers.clear();
     for (let known = -1; known < this.#receivedMessages.length;) {
       known = this.#receivedMessages.length;
@@ -118,26 +117,26 @@ export class Lockstep {
       await turn();
     }
     // Sort, because nodes and their threads may have written in any order.
-    const heard = this.#receivedMessages.sort(
+    const receivedMessages = this.#receivedMessages.sort(
       (a, b) => compare(a.from, b.from) || compare(a.message.dest, b.message.dest),
     );
     this.#receivedMessages = [];
-    for (const one of heard) this.#routeMessage(one);
+    for (const one of receivedMessages) this.#routeMessage(one);
   }
 
   /** Real time until the next event is due, in ms; negative if late. 0 if not pacing or there is no event. */
   get #timeUntilDue(): number {
-    const { next } = this.queue;
-    if (this.#pacingStart === undefined || next === undefined) return 0;
-    const { real, virtual } = this.#pacingStart;
-    return next - virtual - (performance.now() - real);
+    const { nextDueTime } = this.queue;
+    if (this.#pacingStart === undefined || nextDueTime === undefined) return 0;
+    const { realTime, virtualTime } = this.#pacingStart;
+    return nextDueTime - virtualTime - (performance.now() - realTime);
   }
 
-  /** Waits for `ahead` ms, or until a node sends a message. */
-  async #waitForMessage(ahead: number): Promise<void> {
+  /** Waits for `timeoutMs` ms, or until a node sends a message. */
+  async #waitForMessage(timeoutMs: number): Promise<void> {
     const waiting = new AbortController();
     this.#wakeMessageWaiter = () => waiting.abort();
-    await sleep(ahead, undefined, { signal: waiting.signal }).catch(() => undefined);
+    await sleep(timeoutMs, undefined, { signal: waiting.signal }).catch(() => undefined);
     this.#wakeMessageWaiter = () => undefined;
   }
 }

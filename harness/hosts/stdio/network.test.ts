@@ -7,7 +7,7 @@ import { buildTopology } from './topologies.ts';
 
 const setUpNetwork = (settings: Partial<NetworkSettings> = {}) => {
   const fates: Fate[] = [];
-  const heard: number[] = [];
+  const receivedNumbers: number[] = [];
   const network = new Network({
     nodes: ['n0', 'n1', 'cat'],
     settings: { ...PERFECT_NETWORK, ...settings },
@@ -15,9 +15,9 @@ const setUpNetwork = (settings: Partial<NetworkSettings> = {}) => {
     now: () => Date.now(),
     onFate: (fate) => fates.push(fate),
   });
-  network.attach('n1', ({ body }) => heard.push(Number(body['n'])) > 0);
-  const say = (n: number, dest = 'n1') => network.send({ src: 'n0', dest, body: { type: 'say', n } });
-  return { network, say, fates, heard };
+  network.attach('n1', ({ body }) => receivedNumbers.push(Number(body['n'])) > 0);
+  const sendNumber = (n: number, dest = 'n1') => network.send({ src: 'n0', dest, body: { type: 'say', n } });
+  return { network, say: sendNumber, fates, heard: receivedNumbers };
 };
 const links = [{ from: 'n0', to: 'n1' }];
 

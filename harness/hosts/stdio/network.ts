@@ -96,7 +96,7 @@ export class Network {
     }
     this.#options.onSend?.(line);
     const link = this.#linkBetween(src, dest);
-    link.offered += line.length;
+    link.offeredBytes += line.length;
     const sent = this.#options.now();
     const { schedule, isDeliveredAtOnce } = this.#options;
     if (schedule !== undefined && (isDeliveredAtOnce?.(src) === true || isDeliveredAtOnce?.(dest) === true))
@@ -128,7 +128,7 @@ export class Network {
     for (const { from, to } of links) {
       const link = this.#linkBetween(from, to);
       link.mode = 'open';
-      for (const arrive of link.held.splice(0)) arrive();
+      for (const arrive of link.heldDeliveries.splice(0)) arrive();
     }
   }
 
@@ -138,13 +138,13 @@ export class Network {
 
   counters(links: readonly Ends[]): readonly LinkCounters[] {
     return links.map(({ from, to }) => {
-      const { offered, delivered, mangled } = this.#linkBetween(from, to);
-      return { offered, delivered, mangled };
+      const { offeredBytes, deliveredBytes, mangledCount } = this.#linkBetween(from, to);
+      return { offered: offeredBytes, delivered: deliveredBytes, mangled: mangledCount };
     });
   }
 
   /** Stops random loss, duplication and reordering. */
-  calm(): void {
+  stopBackgroundFaults(): void {
     const { latency, spread } = this.#settings;
     this.#settings = { ...PERFECT_NETWORK, latency, spread };
   }
@@ -161,14 +161,14 @@ export class Network {
 
   #onArrival(link: Link, sent: number, message: Message, line: string): void {
     if (link.mode === 'stall') {
-      link.held.push(() => this.#onArrival(link, sent, message, line));
+      link.heldDeliveries.push(() => this.#onArrival(link, sent, message, line));
       return;
     }
     const isCut = link.mode !== 'open';
     // Read the time before delivering, because a built-in service responds during the delivery.
     const at = this.#options.now();
     const isTaken = !isCut && this.#inboxes.get(message.dest)?.(message, line) === true;
-    if (isTaken) link.delivered += line.length;
+    if (isTaken) link.deliveredBytes += line.length;
     this.#options.onFate?.(isCut ? 'cut' : isTaken ? 'ok' : 'down', sent, at, message, line);
   }
 
@@ -185,8 +185,8 @@ export class Network {
       () => {
         this.#timerDeadline = Infinity;
         while (this.#inFlight.step(now()));
-        const { next } = this.#inFlight;
-        if (next !== undefined) this.#wakeAt(next);
+        const { nextDueTime } = this.#inFlight;
+        if (nextDueTime !== undefined) this.#wakeAt(nextDueTime);
       },
       Math.max(0, Math.ceil(time - now())),
     );

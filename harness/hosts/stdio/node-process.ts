@@ -80,16 +80,16 @@ export class NodeProcess {
     child.stdin.on('error', () => undefined); // Ignore write errors: the `close` handler reports the exit.
     child.stdout.setEncoding('utf8').on('data', (chunk: string) => this.#read(chunk, onLine));
     this.gone = new Promise((resolve) => {
-      const ended = (how: string): void => {
+      const ended = (exitDescription: string): void => {
         this.#output.close();
-        onEnd(this.#wasKilled ? undefined : describeFailure(how, this.#output.recentLines));
+        onEnd(this.#wasKilled ? undefined : describeFailure(exitDescription, this.#output.recentLines));
         resolve();
       };
       child.once('error', (error) => pid === undefined && ended(`it could not be started: ${error.message}`));
       child.once('exit', () => {
         // Kill its children too, or they would keep stdout open.
         this.#group?.kill();
-        this.#group?.ended();
+        this.#group?.markEnded();
         supervisor?.unregister(pid!);
       });
       child.once('close', (code, signal) => {
@@ -123,7 +123,7 @@ export class NodeProcess {
   }
 
   /** Returns whether all threads of the process and its descendants are idle. */
-  async isAtRest(): Promise<boolean> {
+  async isIdle(): Promise<boolean> {
     this.#processTree ??= new ProcessTree().list([this.#child.pid ?? -1]);
     const states = await Promise.all(this.#processTree.map(threadStates));
     const isAtRest = states.flat().every((state) => state !== 'R' && state !== 'D');

@@ -20,7 +20,7 @@ export interface NodeOptions {
   readonly now?: (() => number) | undefined;
   readonly onMessage: (message: Message, line: string) => void;
   /** Called for a line on stdout that is not a message. */
-  readonly onMalformedLine: (line: string, why: string) => void;
+  readonly onMalformedLine: (line: string, reason: string) => void;
   /** Called for each line on stderr. */
   readonly onOutput?: ((line: string) => void) | undefined;
   readonly onEnd: (reason: string) => void;
@@ -70,8 +70,8 @@ export class Node {
     return this.#lifecycle.process?.writeLine(line) ?? false;
   }
 
-  async isAtRest(): Promise<boolean> {
-    return (await this.#lifecycle.process?.isAtRest()) ?? true;
+  async isIdle(): Promise<boolean> {
+    return (await this.#lifecycle.process?.isIdle()) ?? true;
   }
 
   pause(): Promise<void> {

@@ -25,20 +25,22 @@ interface ServiceResponse {
   readonly change?: Json;
 }
 
-/** Applies a request to a key. `held` is undefined if the key does not exist. */
+/** Applies a request to a key. `currentValue` is undefined if the key does not exist. */
 function applyRequest(
-  held: Json | undefined,
+  currentValue: Json | undefined,
   { type, value, from, to, create_if_not_exists: creates }: MessageBody,
 ): ServiceResponse {
   switch (type) {
     case 'read':
-      return { answer: held === undefined ? MISSING_KEY_ERROR : { type: 'read_ok', value: held } };
+      return {
+        answer: currentValue === undefined ? MISSING_KEY_ERROR : { type: 'read_ok', value: currentValue },
+      };
     case 'write':
       return { answer: { type: 'write_ok' }, change: value ?? null };
     case 'cas':
-      if (held === undefined && (creates ?? false) === false) return { answer: MISSING_KEY_ERROR };
-      if (held !== undefined && canonicalJson(held) !== canonicalJson(from)) {
-        const text = `current value ${jsonText(held)} is not ${jsonText(from ?? null)}`;
+      if (currentValue === undefined && (creates ?? false) === false) return { answer: MISSING_KEY_ERROR };
+      if (currentValue !== undefined && canonicalJson(currentValue) !== canonicalJson(from)) {
+        const text = `current value ${jsonText(currentValue)} is not ${jsonText(from ?? null)}`;
         return { answer: { type: 'error', code: 22, text } };
       }
       return { answer: { type: 'cas_ok' }, change: to ?? null };
@@ -81,10 +83,10 @@ function sequentialStore(random: () => number): Service {
     const { answer, change } = applyRequest(valueAt(key, now), request);
     if (change !== undefined) {
       now++;
-      const kept = values.get(key) ?? [];
+      const versions = values.get(key) ?? [];
       // Of the values written before the oldest visible state, only the last is still visible.
-      const first = kept.findLastIndex(({ since }) => since <= now - VISIBLE_PAST_STATES + 1);
-      values.set(key, [...kept.slice(Math.max(0, first)), { since: now, value: change }]);
+      const first = versions.findLastIndex(({ since }) => since <= now - VISIBLE_PAST_STATES + 1);
+      values.set(key, [...versions.slice(Math.max(0, first)), { since: now, value: change }]);
     }
     seen.set(from, now);
     return answer;
@@ -119,11 +121,11 @@ function lastWriteWins(random: () => number): Service {
 function mergeReplicas(from: Replica, into: Replica): void {
   into.clock = Math.max(into.clock, from.clock);
   for (const [key, other] of from.values) {
-    const own = into.values.get(key);
+    const existing = into.values.get(key);
     const isLater =
-      own === undefined ||
-      other.at > own.at ||
-      (other.at === own.at && canonicalJson(other.value) > canonicalJson(own.value));
+      existing === undefined ||
+      other.at > existing.at ||
+      (other.at === existing.at && canonicalJson(other.value) > canonicalJson(existing.value));
     if (isLater) into.values.set(key, other);
   }
 }

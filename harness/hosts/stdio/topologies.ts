@@ -2,9 +2,9 @@
 import type { NodeId } from '../../../systems/contract.ts';
 
 /** Returns the indexes of a node's neighbours. Out-of-range indexes are dropped later. */
-type NeighboursOf = (place: number, count: number) => readonly number[];
+type NeighbourFunction = (place: number, count: number) => readonly number[];
 
-function treeTopology(branches: number): NeighboursOf {
+function treeTopology(branches: number): NeighbourFunction {
   return (place) => [
     ...(place === 0 ? [] : [Math.floor((place - 1) / branches)]),
     ...Array.from({ length: branches }, (_, branch) => branches * place + branch + 1),
@@ -29,7 +29,7 @@ const neighboursByTopology = {
   tree4: treeTopology(4),
   total: (place, count) =>
     Array.from({ length: count }, (_, other) => other).filter((other) => other !== place),
-} satisfies { readonly [name: string]: NeighboursOf };
+} satisfies { readonly [name: string]: NeighbourFunction };
 
 export type TopologyName = keyof typeof neighboursByTopology;
 export const TOPOLOGIES = Object.keys(neighboursByTopology) as TopologyName[];

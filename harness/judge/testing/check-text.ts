@@ -7,10 +7,10 @@ import { HistoryFormatError } from '../../../history/reader.ts';
 import { checkLines } from '../../report/terminal/verdict.ts';
 import { firstCheckCrash } from '../failed-check.ts';
 import { prepare, type CheckRequest } from '../prepare.ts';
-import { judgePrepared } from '../judged.ts';
+import { judgePreparedHistory } from '../judged.ts';
 import { AmbiguousHistoryError } from '../../interpret/ambiguous-history-error.ts';
 
-const SILENT_PROGRESS = { read: () => {}, checked: () => {}, clear: () => {} };
+const SILENT_PROGRESS = { read: () => {}, reportDecidedKeys: () => {}, clear: () => {} };
 
 export type TextOptions = Omit<Partial<CheckRequest>, 'map'> & {
   /** The argument of `--map`, as the user would type it. */
@@ -31,7 +31,11 @@ export async function checkText(text: string, { map, ...options }: TextOptions =
   };
   try {
     const prepared = await prepare(file, checkRequest, false, SILENT_PROGRESS);
-    const { judged, explanation, otherChoice } = await judgePrepared(prepared, checkRequest, SILENT_PROGRESS);
+    const { judged, explanation, otherChoice } = await judgePreparedHistory(
+      prepared,
+      checkRequest,
+      SILENT_PROGRESS,
+    );
     const checks = judged.checks as readonly CheckResult[];
     const crash = firstCheckCrash(checks);
     if (crash !== undefined) throw crash;

@@ -16,13 +16,13 @@ const diagnosticAt = (path: Path, message: string, hint?: string): Diagnostic[] 
   { path, at: 'name', message, ...(hint !== undefined && { hint }) },
 ];
 
-/** `named` is the catalogue entry for `system.name`, before the plan's own fields are applied. */
-export function checkAttached(data: unknown, named: SystemEntry | undefined): Diagnostic[] {
+/** `namedEntry` is the catalogue entry for `system.name`, before the plan's own fields are applied. */
+export function checkAttached(data: unknown, namedEntry: SystemEntry | undefined): Diagnostic[] {
   const system = ownProperty(data, 'system');
-  const given = (fields: readonly string[]): string[] =>
+  const presentFields = (fields: readonly string[]): string[] =>
     fields.filter((field) => ownProperty(system, field) !== undefined);
   if (ownProperty(system, 'at') === undefined)
-    return given([
+    return presentFields([
       'faults',
       ...(hasImages(system) ? [] : ['tls']),
       ...(ownProperty(system, 'protocol') === undefined ? [] : ['login']),
@@ -37,7 +37,7 @@ export function checkAttached(data: unknown, named: SystemEntry | undefined): Di
     ...(entriesOf(ownProperty(system, 'at')).length === 0
       ? diagnosticAt(['system', 'at'], '`at` names no node')
       : []),
-    ...given(STARTUP_FIELDS).flatMap((field) =>
+    ...presentFields(STARTUP_FIELDS).flatMap((field) =>
       diagnosticAt(
         ['system', field],
         `${inBackticks(field)} has no effect on a running system`,
@@ -49,8 +49,8 @@ export function checkAttached(data: unknown, named: SystemEntry | undefined): Di
       .flatMap((probe) =>
         diagnosticAt(['system', probe, 'log'], 'the output of a running system is not visible'),
       ),
-    ...(describesProgram(system) || named === undefined ? [] : checkBuiltInSystem(system, named)),
-    ...checkLogin(system, named?.attach?.takesToken === true),
+    ...(describesProgram(system) || namedEntry === undefined ? [] : checkBuiltInSystem(system, namedEntry)),
+    ...checkLogin(system, namedEntry?.attach?.takesToken === true),
     ...checkRequests(ownProperty(system, 'client')),
     ...checkFaults(data, describesProgram(system)),
   ];

@@ -5,18 +5,18 @@ import { parseDurationMs } from './timing.ts';
 export function checkBurst(workload: unknown): Diagnostic[] {
   const burst = ownProperty(workload, 'burst');
   if (burst === undefined) return [];
-  const wrong = (message: string, hint: string, ...field: string[]): Diagnostic[] => [
+  const diagnosticsFor = (message: string, hint: string, ...field: string[]): Diagnostic[] => [
     { path: ['workload', 'burst', ...field], at: 'value', message, hint },
   ];
   if (ownProperty(workload, 'operations') !== undefined)
-    return wrong('`burst` would have no effect: the operations are listed', 'remove this field');
+    return diagnosticsFor('`burst` would have no effect: the operations are listed', 'remove this field');
   if (ownProperty(workload, 'rate') === 'max' || ownProperty(burst, 'rate') === 'max')
-    return wrong('bursts need finite rates', 'give both rates as numbers, such as 500/s');
-  const [length, every] = [
+    return diagnosticsFor('bursts need finite rates', 'give both rates as numbers, such as 500/s');
+  const [length, interval] = [
     parseDurationMs(ownProperty(burst, 'for')),
     parseDurationMs(ownProperty(burst, 'every')),
   ];
-  return length !== undefined && every !== undefined && length >= every
-    ? wrong('a burst must end before it starts again', 'make `for` shorter than `every`', 'for')
+  return length !== undefined && interval !== undefined && length >= interval
+    ? diagnosticsFor('a burst must end before it starts again', 'make `for` shorter than `every`', 'for')
     : [];
 }

@@ -41,8 +41,8 @@ export function checkChecks(
   const nameOf = (check: unknown): unknown =>
     ownProperty(check, 'transactions') === undefined ? check : 'transactions';
   const fitting = SELECTABLE_CHECKS.filter((check) => unfit(check) === undefined);
-  return checks.flatMap((given: unknown, index) => {
-    const check = SELECTABLE_CHECKS.find((known) => known === nameOf(given));
+  return checks.flatMap((rawCheck: unknown, index) => {
+    const check = SELECTABLE_CHECKS.find((knownName) => knownName === nameOf(rawCheck));
     const problem = check && unfit(check);
     return problem ? [{ path: ['checks', index], at: 'value', expected: oneOf(fitting), ...problem }] : [];
   });
@@ -65,11 +65,11 @@ export function checkOptionsOfChecks(data: unknown, workload: WorkloadEntry | un
 /** Rejects a plan in which `isolation` and `{ transactions: … }` name different levels. */
 export function checkLevels(data: unknown): Diagnostic[] {
   const checks = ownProperty(data, 'checks');
-  const said = (Array.isArray(checks) ? checks : []).map((check: unknown) =>
+  const requestedLevels = (Array.isArray(checks) ? checks : []).map((check: unknown) =>
     ownProperty(check, 'transactions'),
   );
-  const first = ownProperty(data, 'isolation') ?? said.find((level) => level !== undefined);
-  return said.flatMap((level, index): Diagnostic[] => {
+  const first = ownProperty(data, 'isolation') ?? requestedLevels.find((level) => level !== undefined);
+  return requestedLevels.flatMap((level, index): Diagnostic[] => {
     if (level === undefined || level === first) return [];
     const message = `the isolation level is already set to ${inBackticks(String(first))} elsewhere in this plan`;
     return [

@@ -19,10 +19,10 @@ const diagnosticAt = (path: Path, message: string, hint: string): Diagnostic => 
   hint,
 });
 
-/** `named` is the catalogue entry for `system.name`, before the plan's own fields are applied. */
+/** `namedEntry` is the catalogue entry for `system.name`, before the plan's own fields are applied. */
 export function checkContainers(
   data: unknown,
-  named: SystemEntry | undefined,
+  namedEntry: SystemEntry | undefined,
   isForReading: boolean,
 ): Diagnostic[] {
   const system = ownProperty(data, 'system');
@@ -76,8 +76,8 @@ export function checkContainers(
     ...(isForReading || process.arch === 'x64'
       ? []
       : refuseFault(data, 'clock', 'clock faults need an x86-64 processor', 'remove this fault')),
-    ...(isComposed && named?.isProgram === true && !describesProgram(system)
-      ? checkBuiltInSystem(system, named)
+    ...(isComposed && namedEntry?.isProgram === true && !describesProgram(system)
+      ? checkBuiltInSystem(system, namedEntry)
       : []),
   ];
 }
@@ -92,8 +92,8 @@ function refuseFault(data: unknown, fault: string, message: string, hint: string
 }
 
 /** With a compose file, a built-in system supplies only the client and the probes. */
-function checkBuiltInSystem(system: unknown, named: SystemEntry): Diagnostic[] {
-  const { attach, nodes, options } = named;
+function checkBuiltInSystem(system: unknown, namedEntry: SystemEntry): Diagnostic[] {
+  const { attach, nodes, options } = namedEntry;
   const name = inBackticks(String(ownProperty(system, 'name')));
   if (attach === undefined)
     return [
@@ -103,7 +103,7 @@ function checkBuiltInSystem(system: unknown, named: SystemEntry): Diagnostic[] {
         'remove `name`, and describe the client with `client`',
       ),
     ];
-  const count = rawTopology(system, entryOfSystem(system, named))?.clientNodes.length ?? 0;
+  const count = rawTopology(system, entryOfSystem(system, namedEntry))?.clientNodes.length ?? 0;
   const ineffective = entriesOf(ownProperty(system, 'options')).filter(([option, value]) => {
     const spec = Object.hasOwn(options, option) ? options[option] : undefined;
     // The plan in a run folder lists every option, with its default.

@@ -5,7 +5,7 @@ import { oneOf, ownProperty, inBackticks, type Diagnostic } from '../../fields/d
 import { invokedOperations } from '../offered.ts';
 import { parseDuration } from '../../fields/units.ts';
 
-const DEFAULT_OP_TIMEOUT = 1000;
+const DEFAULT_OP_TIMEOUT_MS = 1000;
 
 export function checkSettingsTakeEffect(
   data: unknown,
@@ -48,10 +48,10 @@ function checkObjectTypeSupport(
 
 function checkOptions(data: unknown, system: SystemEntry, operations: readonly string[]): Diagnostic[] {
   if (system.ineffectiveOptions === undefined) return [];
-  const given = ownProperty(ownProperty(data, 'system'), 'options');
+  const givenOptions = ownProperty(ownProperty(data, 'system'), 'options');
   const options = Object.fromEntries(
     Object.entries(system.options).map(([name, spec]) => {
-      const value = ownProperty(given, name);
+      const value = ownProperty(givenOptions, name);
       return [name, (spec.kind === 'duration' ? milliseconds(value) : value) ?? spec.default];
     }),
   ) as OptionValues;
@@ -59,12 +59,12 @@ function checkOptions(data: unknown, system: SystemEntry, operations: readonly s
     options,
     operations,
     nodes: Number(ownProperty(ownProperty(data, 'system'), 'nodes') ?? system.nodes.default),
-    opTimeout: milliseconds(ownProperty(ownProperty(data, 'workload'), 'opTimeout')) ?? DEFAULT_OP_TIMEOUT,
+    opTimeout: milliseconds(ownProperty(ownProperty(data, 'workload'), 'opTimeout')) ?? DEFAULT_OP_TIMEOUT_MS,
   });
   // Never reject a default value, because the plan saved in a run folder lists every option.
   return Object.entries(reasons).flatMap(([name, reason]): Diagnostic[] => {
     if (reason === false || options[name] === system.options[name]?.default) return [];
-    const message = `${inBackticks(`${name}: ${String(ownProperty(given, name))}`)} would have no effect: ${reason}`;
+    const message = `${inBackticks(`${name}: ${String(ownProperty(givenOptions, name))}`)} would have no effect: ${reason}`;
     return [{ path: ['system', 'options', name], at: 'value', message, hint: 'remove this option' }];
   });
 }

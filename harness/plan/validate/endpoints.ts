@@ -15,8 +15,8 @@ import { entriesOf } from '../placeholders.ts';
 
 const CLIENT_PATH = ['system', 'client'];
 
-export function checkEndpoints(system: unknown, known: SystemEntry): Diagnostic[] {
-  const { nodes = [], kinds = {} } = rawTopology(system, known) ?? {};
+export function checkEndpoints(system: unknown, systemEntry: SystemEntry): Diagnostic[] {
+  const { nodes = [], kinds = {} } = rawTopology(system, systemEntry) ?? {};
   const client = ownProperty(system, 'client');
   const sentinels = ownProperty(client, 'sentinels');
   const isComposed = ownProperty(system, 'compose') !== undefined;
@@ -35,8 +35,8 @@ export function checkEndpoints(system: unknown, known: SystemEntry): Diagnostic[
     ...refuse(
       ownProperty(client, 'port') !== undefined &&
         isBuiltIn &&
-        !known.attach?.ports &&
-        known.dialect === undefined,
+        !systemEntry.attach?.ports &&
+        systemEntry.dialect === undefined,
       [...CLIENT_PATH, 'port'],
       "this system's client has no configurable port",
     ),

@@ -17,14 +17,14 @@ import { hostOf } from '../host-of.ts';
 import { parseDuration, parseRate } from '../../fields/units.ts';
 
 /** Validates one value of a system option. */
-type CheckOption = (path: Path, value: unknown, spec: SystemEntry['options'][string]) => Diagnostic[];
+type OptionValidator = (path: Path, value: unknown, spec: SystemEntry['options'][string]) => Diagnostic[];
 
 export function checkExplore(
   data: unknown,
   system: SystemEntry | undefined,
   workload: WorkloadEntry | undefined,
   catalogue: Catalogue,
-  checkOption: CheckOption,
+  checkOption: OptionValidator,
 ): Diagnostic[] {
   const explore = ownProperty(data, 'explore');
   return [
@@ -97,7 +97,11 @@ function checkNodes(choice: unknown, { nodes: { min, max } }: SystemEntry): Diag
   );
 }
 
-function checkOptions(choices: unknown, { options }: SystemEntry, checkOption: CheckOption): Diagnostic[] {
+function checkOptions(
+  choices: unknown,
+  { options }: SystemEntry,
+  checkOption: OptionValidator,
+): Diagnostic[] {
   return entriesOf(choices).flatMap(([option, choice]) => {
     const path = ['explore', 'options', option];
     const spec = lookup(options, option);
@@ -109,23 +113,27 @@ function checkOptions(choices: unknown, { options }: SystemEntry, checkOption: C
       return [wrongValue(path, choice, `${oneOf(spec.values)}, or a list of them`)];
     if (spec.kind === 'text' && ownProperty(choice, 'min') !== undefined)
       return [wrongValue(path, choice, 'a string or a list of strings')];
-    return valuesOfChoice(path, choice).flatMap((held) => checkOption(held.path, held.value, spec));
+    return valuesOfChoice(path, choice).flatMap((choiceValue) =>
+      checkOption(choiceValue.path, choiceValue.value, spec),
+    );
   });
 }
 
 function checkOps(choices: unknown, { functions }: WorkloadEntry): Diagnostic[] {
-  const known = Object.keys(functions);
-  const named = entriesOf(choices);
-  const unknown = named.flatMap(([f]) =>
-    known.includes(f)
+  const knownFunctions = Object.keys(functions);
+  const choiceEntries = entriesOf(choices);
+  const unknown = choiceEntries.flatMap(([f]) =>
+    knownFunctions.includes(f)
       ? []
-      : [{ ...unknownWord(['explore', 'ops', f], 'function', f, known), at: 'name' as const }],
+      : [{ ...unknownWord(['explore', 'ops', f], 'function', f, knownFunctions), at: 'name' as const }],
   );
-  const never = ([f, choice]: [string, unknown]): boolean =>
-    known.includes(f) && valuesOfChoice([], choice).every(({ value }) => value === 0);
-  if (unknown.length > 0 || named.length === 0 || !named.every(never)) return unknown;
+  const isNeverDrawn = ([f, choice]: [string, unknown]): boolean =>
+    knownFunctions.includes(f) && valuesOfChoice([], choice).every(({ value }) => value === 0);
+  if (unknown.length > 0 || choiceEntries.length === 0 || !choiceEntries.every(isNeverDrawn)) return unknown;
   const message = 'no operation ever has a weight above 0';
-  return [{ path: ['explore', 'ops'], at: 'value', message, expected: `a weight for ${oneOf(known)}` }];
+  return [
+    { path: ['explore', 'ops'], at: 'value', message, expected: `a weight for ${oneOf(knownFunctions)}` },
+  ];
 }
 
 /** A system that can be simulated is explored on `sim`, regardless of the plan's `host`. */
@@ -133,11 +141,11 @@ function exploredHost(data: unknown, system: SystemEntry | undefined, { hosts }:
   return system?.isProgram === true ? String(hostOf(data, system, hosts)) : 'sim';
 }
 
-function checkFaults(named: unknown, name: string, { hosts }: Catalogue): Diagnostic[] {
+function checkFaults(rawFaults: unknown, name: string, { hosts }: Catalogue): Diagnostic[] {
   const host = lookup(hosts, name);
-  if (!Array.isArray(named) || !host?.available) return [];
-  return named.flatMap((fault: unknown, index) => {
-    if (typeof fault !== 'string' || host.faults.some((known) => known === fault)) return [];
+  if (!Array.isArray(rawFaults) || !host?.available) return [];
+  return rawFaults.flatMap((fault: unknown, index) => {
+    if (typeof fault !== 'string' || host.faults.some((knownFault) => knownFault === fault)) return [];
     const message = `host ${inBackticks(name)} does not support fault ${inBackticks(fault)}`;
     return [{ path: ['explore', 'faults', index], at: 'value', message, expected: oneOf(host.faults) }];
   });
@@ -152,9 +160,9 @@ function checkExpectedBugs(finds: unknown, { bugs }: SystemEntry): Diagnostic[] 
   );
 }
 
-function checkActions(named: unknown, { actions = [] }: SystemEntry): Diagnostic[] {
-  if (!Array.isArray(named)) return [];
-  return named.flatMap((action: unknown, index) =>
+function checkActions(rawActions: unknown, { actions = [] }: SystemEntry): Diagnostic[] {
+  if (!Array.isArray(rawActions)) return [];
+  return rawActions.flatMap((action: unknown, index) =>
     typeof action !== 'string' || action === '' || actions.includes(action)
       ? []
       : [unknownWord(['explore', 'actions', index], 'action', action, actions)],
@@ -163,12 +171,12 @@ function checkActions(named: unknown, { actions = [] }: SystemEntry): Diagnostic
 
 /** Checks mark names against those that the system declares. If the system declares none, any name is accepted. */
 function checkMarks(path: Path, marks: unknown, system: SystemEntry): Diagnostic[] {
-  const known = Object.keys(system.marks ?? {});
-  if (!Array.isArray(marks) || known.length === 0) return [];
+  const knownMarks = Object.keys(system.marks ?? {});
+  if (!Array.isArray(marks) || knownMarks.length === 0) return [];
   return marks.flatMap((mark: unknown, index) =>
-    typeof mark !== 'string' || mark === '' || known.includes(mark)
+    typeof mark !== 'string' || mark === '' || knownMarks.includes(mark)
       ? []
-      : [unknownWord([...path, index], 'mark', mark, known)],
+      : [unknownWord([...path, index], 'mark', mark, knownMarks)],
   );
 }
 

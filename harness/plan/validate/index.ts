@@ -118,9 +118,9 @@ function checkModule(
   path: Path,
   name: string,
   loaded: { readonly [path: string]: unknown },
-  { unusable = {}, isForReading = false }: Catalogue,
+  { moduleLoadErrors = {}, isForReading = false }: Catalogue,
 ): Diagnostic[] {
-  const message = lookup(unusable, name);
+  const message = lookup(moduleLoadErrors, name);
   if (message !== undefined) return [{ path, at: 'value', message }];
   if (isForReading || lookup(loaded, name) !== undefined) return [];
   return [{ path, at: 'value', message: `the module ${inBackticks(name)} was not loaded` }];
@@ -128,12 +128,12 @@ function checkModule(
 
 function checkName(
   path: Path,
-  what: string,
+  noun: string,
   name: unknown,
   table: { readonly [name: string]: unknown },
 ): Diagnostic[] {
   if (typeof name !== 'string' || lookup(table, name) !== undefined) return [];
-  return [unknownWord(path, what, name, Object.keys(table))];
+  return [unknownWord(path, noun, name, Object.keys(table))];
 }
 
 /** A workload must have either `name` or `model`, but not both. */
@@ -142,11 +142,18 @@ function checkWorkloadName(workload: unknown, catalogue: Catalogue): Diagnostic[
     ownProperty(workload, field),
   );
   if (model !== undefined) {
-    const both = '`name` and `model` are mutually exclusive: a named workload already has a model';
+    const conflictMessage = '`name` and `model` are mutually exclusive: a named workload already has a model';
     return [
       ...(name === undefined
         ? []
-        : [{ path: ['workload', 'name'], at: 'name' as const, message: both, hint: 'keep one of them' }]),
+        : [
+            {
+              path: ['workload', 'name'],
+              at: 'name' as const,
+              message: conflictMessage,
+              hint: 'keep one of them',
+            },
+          ]),
       ...checkFunctions(String(model), functions),
     ];
   }
@@ -165,10 +172,10 @@ function checkWorkloadName(workload: unknown, catalogue: Catalogue): Diagnostic[
 function checkFunctions(model: string, functions: unknown): Diagnostic[] {
   const entry = lookup(models, model);
   if (entry === undefined) return [unknownWord(['workload', 'model'], 'model', model, Object.keys(models))];
-  const known = Object.keys(entry.functions);
+  const knownFunctions = Object.keys(entry.functions);
   return entriesOf(functions).flatMap(([f, given]): Diagnostic[] => {
     const path = ['workload', 'functions', f];
-    if (!known.includes(f)) return [unknownName(path, 'function', f, known)];
+    if (!knownFunctions.includes(f)) return [unknownName(path, 'function', f, knownFunctions)];
     if (ownProperty(given, 'value') !== undefined || !needsExplicitValues(model, f)) return [];
     return [missingField([...path, 'value'], `the operation's argument: ${entry.functions[f]}`)];
   });
@@ -233,10 +240,10 @@ function checkOption(path: Path, value: unknown, spec: OptionSpec): Diagnostic[]
 }
 
 function checkOps(ops: unknown, { functions }: WorkloadEntry): Diagnostic[] {
-  const known = Object.keys(functions);
+  const knownFunctions = Object.keys(functions);
   const weights = entriesOf(ops);
   const mistakes = weights.flatMap(([f]) =>
-    known.includes(f) ? [] : [unknownName(['workload', 'ops', f], 'function', f, known)],
+    knownFunctions.includes(f) ? [] : [unknownName(['workload', 'ops', f], 'function', f, knownFunctions)],
   );
   const isMapping = typeof ops === 'object' && ops !== null && !Array.isArray(ops);
   if (isMapping && weights.every(([, weight]) => weight === 0)) {
@@ -245,7 +252,7 @@ function checkOps(ops: unknown, { functions }: WorkloadEntry): Diagnostic[] {
       path: ['workload', 'ops'],
       at: 'value',
       message,
-      expected: `a weight for ${oneOf(known)}`,
+      expected: `a weight for ${oneOf(knownFunctions)}`,
     });
   }
   return mistakes;
@@ -255,12 +262,12 @@ function checkHost(name: unknown, system: SystemEntry | undefined, { hosts }: Ca
   const host = lookup(hosts, name);
   if (host === undefined) return [];
   const runs = (other: string): boolean => system === undefined || canRunOnHost(system, other);
-  const there = Object.entries(hosts).flatMap(([other, { available }]) =>
+  const capableHosts = Object.entries(hosts).flatMap(([other, { available }]) =>
     available && runs(other) ? [other] : [],
   );
-  const choices = there.length === 0 ? {} : { expected: oneOf(there) };
+  const choices = capableHosts.length === 0 ? {} : { expected: oneOf(capableHosts) };
   if (!runs(String(name))) {
-    const why = system?.hasMachines
+    const reason = system?.hasMachines
       ? 'the plan has `system.machines`'
       : findHost(String(name))?.needsMachines
         ? 'the plan has no `system.machines`'
@@ -277,11 +284,11 @@ function checkHost(name: unknown, system: SystemEntry | undefined, { hosts }: Ca
                   : runsPrograms(String(name))
                     ? 'the ports of its nodes are unknown; set `ports`'
                     : 'an external program needs real time and its own network';
-    const message = `host ${inBackticks(String(name))} cannot run this system: ${why}`;
+    const message = `host ${inBackticks(String(name))} cannot run this system: ${reason}`;
     return [{ path: ['host'], at: 'value', message, ...choices }];
   }
   if (host.available) return [];
-  const others = there.length === 0 ? '' : `; available hosts: ${there.join(', ')}`;
+  const others = capableHosts.length === 0 ? '' : `; available hosts: ${capableHosts.join(', ')}`;
   const message = `host ${inBackticks(String(name))} is not available: ${host.why}${others}`;
   return [{ path: ['host'], at: 'value', message, ...choices }];
 }
@@ -295,8 +302,8 @@ function checkNodeLimit(nodes: unknown, name: unknown, { hosts }: Catalogue): Di
   ];
 }
 
-function unknownName(path: Path, what: string, name: string, known: readonly string[]): Diagnostic {
-  return { ...unknownWord(path, what, name, known), at: 'name' };
+function unknownName(path: Path, noun: string, name: string, knownNames: readonly string[]): Diagnostic {
+  return { ...unknownWord(path, noun, name, knownNames), at: 'name' };
 }
 
 function entriesOf(value: unknown): [string, unknown][] {

@@ -14,22 +14,22 @@ import { entriesOf } from '../placeholders.ts';
 
 const RULE_FORMS = ['neverDecreases', 'unique', 'equal', 'module'];
 
-export function checkInvariants(system: unknown, known: SystemEntry): Diagnostic[] {
+export function checkInvariants(system: unknown, systemEntry: SystemEntry): Diagnostic[] {
   const path = ['system', 'invariants'];
-  const lacksStatus = statusSettingsOf(system).length === 0 && known.roles?.length === 0;
+  const lacksStatus = statusSettingsOf(system).length === 0 && systemEntry.roles?.length === 0;
   if (lacksStatus && asksForInvariants(system))
     return [{ path, at: 'name', message: 'invariants need the statuses of the nodes', hint: 'add `status`' }];
   return [
     ...entriesOf(ownProperty(system, 'invariants')).flatMap(([name, rule]) =>
       checkRule([...path, name], name, rule),
     ),
-    ...checkGroups(system, known),
+    ...checkGroups(system, systemEntry),
   ];
 }
 
 function checkRule(path: Path, name: string, rule: unknown): Diagnostic[] {
   if (typeof rule === 'boolean')
-    return CONSENSUS_NAMES.some((known) => known === name)
+    return CONSENSUS_NAMES.some((knownName) => knownName === name)
       ? []
       : [{ ...unknownWord(path, 'consensus invariant', name, CONSENSUS_NAMES), at: 'name' }];
   if (!isMapping(rule)) return [];
@@ -54,8 +54,8 @@ function checkRule(path: Path, name: string, rule: unknown): Diagnostic[] {
     }));
 }
 
-function checkGroups(system: unknown, known: SystemEntry): Diagnostic[] {
-  const [groups, topology] = [ownProperty(system, 'replicaGroups'), rawTopology(system, known)];
+function checkGroups(system: unknown, systemEntry: SystemEntry): Diagnostic[] {
+  const [groups, topology] = [ownProperty(system, 'replicaGroups'), rawTopology(system, systemEntry)];
   if (!Array.isArray(groups) || topology === undefined) return [];
   const names = [...new Set([...Object.keys(topology.kinds), ...topology.nodes])];
   const listed = new Set<string>();
@@ -65,11 +65,11 @@ function checkGroups(system: unknown, known: SystemEntry): Diagnostic[] {
       if (typeof name !== 'string') return [];
       if (!names.includes(name)) return [unknownWord(path, 'node or kind', name, names)];
       const nodes = topology.groups.get(name) ?? [];
-      const twice = nodes.find((node) => listed.has(node));
+      const duplicate = nodes.find((node) => listed.has(node));
       for (const node of nodes) listed.add(node);
-      return twice === undefined
+      return duplicate === undefined
         ? []
-        : [{ path, at: 'value', message: `${inBackticks(twice)} is listed twice` }];
+        : [{ path, at: 'value', message: `${inBackticks(duplicate)} is listed twice` }];
     }),
   );
 }

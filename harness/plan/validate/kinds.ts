@@ -22,13 +22,13 @@ const KINDS = ['system', 'kinds'];
 /** Words that already mean something where a node, kind or process can be named. */
 const RESERVED_NAMES: readonly string[] = [...NAMED_TARGETS, CLIENTS, 'others'];
 
-export function checkKinds(system: unknown, known: SystemEntry): Diagnostic[] {
-  const topology = rawTopology(system, known);
+export function checkKinds(system: unknown, systemEntry: SystemEntry): Diagnostic[] {
+  const topology = rawTopology(system, systemEntry);
   if (topology === undefined) return [];
-  const given = ownProperty(system, 'kinds');
-  const kinds = entriesOf(given);
+  const rawKinds = ownProperty(system, 'kinds');
+  const kinds = entriesOf(rawKinds);
   const isDescribed = describesProgram(system) || ownProperty(system, 'compose') !== undefined;
-  if (given !== undefined && known.shape?.kinds === undefined) {
+  if (rawKinds !== undefined && systemEntry.shape?.kinds === undefined) {
     const message = isDescribed ? 'expected at least one kind' : 'this system has only one kind of node';
     return [{ path: KINDS, at: 'name', message, hint: 'remove this field, or give each kind a `command`' }];
   }
@@ -36,7 +36,7 @@ export function checkKinds(system: unknown, known: SystemEntry): Diagnostic[] {
     ...checkCommonFields(['system'], system),
     ...kinds.flatMap(([name, kind]) => [
       ...checkCommonFields([...KINDS, name], kind),
-      ...(isDescribed ? checkOwnKind(name, kind, system) : checkNamedKind(name, kind, known)),
+      ...(isDescribed ? checkOwnKind(name, kind, system) : checkNamedKind(name, kind, systemEntry)),
     ]),
     ...checkTotals(system, topology),
     ...checkNames(system, topology),
@@ -50,14 +50,14 @@ function checkCommonFields(path: Path, part: unknown): Diagnostic[] {
   const mistakes = entriesOf(processes).flatMap(([name]) =>
     checkNotReserved([...path, 'processes', name], name, 'name'),
   );
-  const wrong = (field: string, message: string): void =>
+  const addMistake = (field: string, message: string): void =>
     void mistakes.push({ path: [...path, field], at: 'name', message });
   if (processes !== undefined && ownProperty(part, 'command') !== undefined)
-    wrong('processes', '`command` and `processes` are mutually exclusive');
+    addMistake('processes', '`command` and `processes` are mutually exclusive');
   if (processes !== undefined && entriesOf(processes).length === 0)
-    wrong('processes', 'expected at least one process');
+    addMistake('processes', 'expected at least one process');
   if (Array.isArray(names) && typeof nodes === 'number' && nodes !== names.length)
-    wrong('nodes', `there are ${names.length} names for ${nodes} nodes`);
+    addMistake('nodes', `there are ${names.length} names for ${nodes} nodes`);
   return mistakes;
 }
 
@@ -129,7 +129,7 @@ function checkTotals(system: unknown, { nodes, kinds }: Topology): Diagnostic[] 
 function checkNames(system: unknown, { nodes, kinds }: Topology): Diagnostic[] {
   // A kind may have the name of its only node.
   const others = Object.keys(kinds).filter((kind) => String(kinds[kind]) !== kind);
-  const taken = [...nodes, ...others].map((name) => name.toLowerCase());
+  const usedNames = [...nodes, ...others].map((name) => name.toLowerCase());
   const parts = Object.keys(kinds).length === 0 ? [[undefined, nodes] as const] : Object.entries(kinds);
   return parts.flatMap(([kind, members]) => {
     const path = kind === undefined ? ['system'] : [...KINDS, kind];
@@ -139,7 +139,7 @@ function checkNames(system: unknown, { nodes, kinds }: Topology): Diagnostic[] {
     if (kind === undefined && !isNamed) return [];
     return members.flatMap((node, index): Diagnostic[] => {
       const place = isNamed ? [...path, 'names', index] : path;
-      const isTwice = taken.indexOf(node.toLowerCase()) !== taken.lastIndexOf(node.toLowerCase());
+      const isTwice = usedNames.indexOf(node.toLowerCase()) !== usedNames.lastIndexOf(node.toLowerCase());
       if (!isTwice) return checkNotReserved(place, node, 'value');
       return [
         {
@@ -159,11 +159,13 @@ function checkNotReserved(path: Path, name: string, at: Diagnostic['at']): Diagn
 
 function checkReferences(system: unknown, { nodes, kinds }: Topology): Diagnostic[] {
   const places = [...new Set([...Object.keys(kinds), ...nodes])];
-  const check = (path: Path, value: unknown, what: string, known: readonly string[]): Diagnostic[] =>
+  const check = (path: Path, value: unknown, noun: string, knownNames: readonly string[]): Diagnostic[] =>
     [value]
       .flat()
       .flatMap((name) =>
-        typeof name !== 'string' || known.includes(name) ? [] : [unknownWord(path, what, name, known)],
+        typeof name !== 'string' || knownNames.includes(name)
+          ? []
+          : [unknownWord(path, noun, name, knownNames)],
       );
   const prepare = ownProperty(system, 'prepare');
   return [

@@ -17,7 +17,7 @@ const MACHINES_PATH = ['system', 'machines'];
 /** `isForReading` skips the checks of local files, which the reader of a recorded run may not have. */
 export function checkMachines(
   system: unknown,
-  known: SystemEntry | undefined,
+  systemEntry: SystemEntry | undefined,
   isForReading: boolean,
 ): Diagnostic[] {
   const machines = ownProperty(system, 'machines');
@@ -49,7 +49,7 @@ export function checkMachines(
   );
   if (conflicts.length > 0 || !Array.isArray(machines)) return conflicts;
   const names = machines.map((machine: unknown) => ownProperty(machine, 'ssh') ?? machine);
-  const nodes = rawTopology(system, known)?.nodes.length ?? 0;
+  const nodes = rawTopology(system, systemEntry)?.nodes.length ?? 0;
   return [
     ...names.flatMap((name, index): Diagnostic[] =>
       typeof name === 'string' && names.indexOf(name) < index
@@ -84,7 +84,8 @@ function checkUploads(system: unknown): Diagnostic[] {
     const words = commandLine.safeParse(command).data ?? [];
     const files = withAbsoluteFiles(words, folder);
     const word = words.find(
-      (each, index) => each !== files[index] && !uploads.some((upload) => isInside(files[index]!, upload)),
+      (candidate, index) =>
+        candidate !== files[index] && !uploads.some((upload) => isInside(files[index]!, upload)),
     );
     if (word === undefined) return [];
     const message = `${inBackticks(word)} is a file next to the plan, but the command runs on another machine`;

@@ -42,7 +42,7 @@ export function checkMoment(path: Path, entry: object, setting: MomentContext): 
   const moment = ownProperty(entry, 'on');
   if (!isMapping(moment)) return [];
   const has = (field: string): boolean => ownProperty(moment, field) !== undefined;
-  const wrong = (field: string, message: string, hint: string): Diagnostic => ({
+  const diagnosticFor = (field: string, message: string, hint: string): Diagnostic => ({
     path: [...path, 'on', field],
     at: 'name',
     message,
@@ -50,7 +50,9 @@ export function checkMoment(path: Path, entry: object, setting: MomentContext): 
   });
   const [first, second] = ['before', 'after', 'during', 'enter'].filter(has);
   if (second !== undefined)
-    return [wrong(second, `\`${first}\` and \`${second}\` are mutually exclusive`, 'keep one of them')];
+    return [
+      diagnosticFor(second, `\`${first}\` and \`${second}\` are mutually exclusive`, 'keep one of them'),
+    ];
   const operation = rawOperationOf(moment);
   if (operation === undefined) {
     const hint = "for example, on: { before: sync, file: '*.wal' }";
@@ -64,16 +66,18 @@ export function checkMoment(path: Path, entry: object, setting: MomentContext): 
     ];
   }
   const isFile = isFileMoment({ operation });
-  const taken = lookup(OWN_FIELDS, operation) ?? (isFile ? ['file', 'following'] : []);
-  const unused = ['file', 'to', 'following', 'bytes'].filter((field) => !taken.includes(field));
+  const allowedFields = lookup(OWN_FIELDS, operation) ?? (isFile ? ['file', 'following'] : []);
+  const unused = ['file', 'to', 'following', 'bytes'].filter((field) => !allowedFields.includes(field));
   const mistakes = unused
     .filter(has)
     .map((field) =>
-      wrong(field, `${inBackticks(String(operation))} takes no \`${field}\``, 'remove this field'),
+      diagnosticFor(field, `${inBackticks(String(operation))} takes no \`${field}\``, 'remove this field'),
     );
   for (const field of ['file', 'to']) {
     if (!/^(\/|\{data\})/.test(String(ownProperty(moment, field)))) continue;
-    mistakes.push(wrong(field, 'a file pattern is relative to the data folder', "for example, 'wal/*.log'"));
+    mistakes.push(
+      diagnosticFor(field, 'a file pattern is relative to the data folder', "for example, 'wal/*.log'"),
+    );
   }
   const node = ownProperty(moment, 'node');
   const nodes = setting.topology?.nodes;
@@ -87,13 +91,13 @@ export function checkMoment(path: Path, entry: object, setting: MomentContext): 
     });
   }
   if (isThreadMoment({ operation }) && !canHoldThreads(setting.host)) {
-    const where = operation === 'enter' ? 'in a function' : 'that uses a connection';
-    const message = `host ${inBackticks(setting.host)} cannot stop a thread ${where}`;
-    mistakes.push(wrong(first!, message, `this works for programs on: ${threadHoldingHost}`));
+    const momentText = operation === 'enter' ? 'in a function' : 'that uses a connection';
+    const message = `host ${inBackticks(setting.host)} cannot stop a thread ${momentText}`;
+    mistakes.push(diagnosticFor(first!, message, `this works for programs on: ${threadHoldingHost}`));
   }
   const [role, { roles = [], isSilent }] = [ownProperty(moment, 'to'), setting];
   if ((operation === 'role-change' || operation === 'term-change') && isSilent === true)
-    mistakes.push(wrong('after', 'the nodes report no status', 'add `system.status`'));
+    mistakes.push(diagnosticFor('after', 'the nodes report no status', 'add `system.status`'));
   else if (
     operation === 'role-change' &&
     typeof role === 'string' &&
@@ -110,14 +114,14 @@ export function checkHasDisks(
   { host, catalogue }: MomentContext,
   purpose = 'see file operations',
 ): Diagnostic[] {
-  const able = Object.entries(catalogue.hosts).flatMap(([name, entry]) =>
+  const capableHosts = Object.entries(catalogue.hosts).flatMap(([name, entry]) =>
     entry.available && entry.faults.includes('power-loss') ? [name] : [],
   );
   // An unavailable host is reported separately.
-  if (able.includes(host) || lookup(catalogue.hosts, host)?.available !== true) return [];
+  if (capableHosts.includes(host) || lookup(catalogue.hosts, host)?.available !== true) return [];
   const hint =
-    able.length > 0
-      ? `this works for programs on: ${able.join(', ')}`
+    capableHosts.length > 0
+      ? `this works for programs on: ${capableHosts.join(', ')}`
       : 'no host on this machine supports this; see `faultline doctor`';
   return [{ path, at: 'value', message: `host ${inBackticks(host)} cannot ${purpose}`, hint }];
 }

@@ -90,7 +90,7 @@ export function checkHostSupport(
   const mode = ownProperty(entry, 'mode');
   return [
     ...checkWith('fault', fault, ({ faults }) => faults),
-    ...(CUT_MODES.some((known) => known === mode)
+    ...(CUT_MODES.some((knownMode) => knownMode === mode)
       ? checkWith('mode', String(mode), ({ modes }) => modes)
       : []),
   ];
@@ -98,17 +98,17 @@ export function checkHostSupport(
   function checkWith(
     field: string,
     word: string,
-    offered: (host: AvailableHost) => readonly string[],
+    supportedBy: (host: AvailableHost) => readonly string[],
   ): Diagnostic[] {
-    const here = lookup(catalogue.hosts, host);
+    const hostEntry = lookup(catalogue.hosts, host);
     // An unavailable host is reported separately.
-    if (!here?.available || offered(here).includes(word)) return [];
+    if (!hostEntry?.available || supportedBy(hostEntry).includes(word)) return [];
     const isForProgram = runsPrograms(host) || findHost(host)?.runs === 'running';
     const others = Object.entries(catalogue.hosts).filter(
       ([name]) => findHost(name)?.needsMachines !== true && (!isForProgram || runsPrograms(name)),
     );
-    const able = others.flatMap(([name, other]) =>
-      other.available && offered(other).includes(word) ? [name] : [],
+    const capableHosts = others.flatMap(([name, other]) =>
+      other.available && supportedBy(other).includes(word) ? [name] : [],
     );
     const missing = others.flatMap(([name, { why }]) =>
       isForProgram && why !== undefined ? [`host ${name} is not available: ${why}`] : [],
@@ -118,10 +118,10 @@ export function checkHostSupport(
         path: [...path, field],
         at: 'value',
         message: `host ${inBackticks(host)} does not support ${field} ${inBackticks(word)}`,
-        expected: oneOf(offered(here)),
+        expected: oneOf(supportedBy(hostEntry)),
         hint:
-          able.length > 0
-            ? `supported by: ${able.join(', ')}`
+          capableHosts.length > 0
+            ? `supported by: ${capableHosts.join(', ')}`
             : ['no host on this machine supports it', ...missing].join('; '),
       },
     ];

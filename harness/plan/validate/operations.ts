@@ -10,7 +10,7 @@ import {
   type Diagnostic,
 } from '../../fields/diagnostic.ts';
 
-export function checkOperations(data: unknown, known: WorkloadEntry | undefined): Diagnostic[] {
+export function checkOperations(data: unknown, workloadEntry: WorkloadEntry | undefined): Diagnostic[] {
   const workload = ownProperty(data, 'workload');
   const operations = ownProperty(workload, 'operations');
   if (operations === undefined) return [];
@@ -25,12 +25,12 @@ export function checkOperations(data: unknown, known: WorkloadEntry | undefined)
   for (const [index, operation] of operations.entries()) {
     const path = ['workload', 'operations', index];
     const [f, client, key] = ['f', 'client', 'key'].map((field) => ownProperty(operation, field));
-    if (known !== undefined && typeof f === 'string' && !Object.hasOwn(known.functions, f)) {
-      mistakes.push(unknownWord([...path, 'f'], 'function', f, Object.keys(known.functions)));
+    if (workloadEntry !== undefined && typeof f === 'string' && !Object.hasOwn(workloadEntry.functions, f)) {
+      mistakes.push(unknownWord([...path, 'f'], 'function', f, Object.keys(workloadEntry.functions)));
     }
     if (
       typeof f === 'string' &&
-      known?.withArgument?.includes(f) &&
+      workloadEntry?.operationsWithArgument?.includes(f) &&
       ownProperty(operation, 'value') === undefined
     ) {
       mistakes.push(missingField([...path, 'value'], `the argument of ${inBackticks(f)}`));

@@ -15,13 +15,13 @@ const PROBE_TYPES = ['http', 'command', 'send'];
 /** Checks that a probe has exactly one of `http`, `command` and `send`. */
 export function checkProbe(path: Path, probe: unknown): Diagnostic[] {
   if (!isMapping(probe)) return [];
-  const ways = PROBE_TYPES.filter((way) => ownProperty(probe, way) !== undefined);
-  if (ways.length === 1)
+  const probeTypes = PROBE_TYPES.filter((probeType) => ownProperty(probe, probeType) !== undefined);
+  if (probeTypes.length === 1)
     return [...checkRequest(path, probe), ...requireCompanionField(path, probe, 'port', ['send'])];
   const message =
-    ways.length === 0
+    probeTypes.length === 0
       ? 'missing `http`, `command` or `send`'
-      : `${ways.map(inBackticks).join(' and ')} are mutually exclusive`;
+      : `${probeTypes.map(inBackticks).join(' and ')} are mutually exclusive`;
   return [{ path, at: 'value', message, expected: 'http, command or send' }];
 }
 
@@ -51,7 +51,7 @@ export function checkReady(path: Path, ready: unknown): Diagnostic[] {
 export function checkStatus(path: Path, status: unknown): Diagnostic[] {
   const log = ownProperty(status, 'log');
   const isOnlyPrinted =
-    log !== undefined && PROBE_TYPES.every((way) => ownProperty(status, way) === undefined);
+    log !== undefined && PROBE_TYPES.every((probeType) => ownProperty(status, probeType) === undefined);
   return [
     ...(isOnlyPrinted
       ? ['match', 'body', 'port'].flatMap((field) => requireCompanionField(path, status, field, PROBE_TYPES))
@@ -99,8 +99,8 @@ export function checkPattern(path: Path, pattern: unknown): Diagnostic[] {
     new RegExp(pattern);
     return [];
   } catch (error) {
-    const why =
+    const reason =
       error instanceof Error ? error.message.replace(/^Invalid regular expression: /, '') : String(error);
-    return [{ path, at: 'value', message: `invalid regular expression: ${why}` }];
+    return [{ path, at: 'value', message: `invalid regular expression: ${reason}` }];
   }
 }

@@ -13,14 +13,16 @@ import { checkPlaceholders, entriesOf } from '../placeholders.ts';
 /** The program fields that a named system defines itself. */
 const SYSTEM_DEFINED_FIELDS = ['names', 'leader', 'version'];
 
-export function checkProgram(system: unknown, known: SystemEntry | undefined): Diagnostic[] {
+export function checkProgram(system: unknown, systemEntry: SystemEntry | undefined): Diagnostic[] {
   // Maelstrom nodes use built-in clients, and their fields are validated separately.
-  if (ownProperty(system, 'protocol') !== undefined || known === undefined) return [];
-  if (known.isProgram !== true) {
+  if (ownProperty(system, 'protocol') !== undefined || systemEntry === undefined) return [];
+  if (systemEntry.isProgram !== true) {
     // Report `folder` only if it is the only program field. Otherwise it may have been filled in as a default.
-    const given = Object.keys(programFields).filter((field) => ownProperty(system, field) !== undefined);
+    const givenFields = Object.keys(programFields).filter(
+      (field) => ownProperty(system, field) !== undefined,
+    );
     const fields = [
-      ...given.filter((field) => field !== 'folder' || given.length === 1),
+      ...givenFields.filter((field) => field !== 'folder' || givenFields.length === 1),
       'args',
       'program',
       'bin',
@@ -37,7 +39,7 @@ export function checkProgram(system: unknown, known: SystemEntry | undefined): D
   const lists = entriesOf(ownProperty(system, 'lists'));
   const words = [...NODE_PLACEHOLDERS, ...lists.map(([name]) => name)];
   const hasSql =
-    ownProperty(client, 'sql') !== undefined || (known.dialect !== undefined && !definesClient(client));
+    ownProperty(client, 'sql') !== undefined || (systemEntry.dialect !== undefined && !definesClient(client));
   return [
     ...(isDescribed
       ? []
@@ -52,9 +54,9 @@ export function checkProgram(system: unknown, known: SystemEntry | undefined): D
       ...checkNode(['system', 'kinds', name], kind, words),
       ...checkPlaceholders(['system', 'kinds', name, 'args'], ownProperty(kind, 'args'), words),
     ]),
-    ...checkKinds(system, known),
-    ...checkInvariants(system, known),
-    ...checkEndpoints(system, known),
+    ...checkKinds(system, systemEntry),
+    ...checkInvariants(system, systemEntry),
+    ...checkEndpoints(system, systemEntry),
     ...lists.flatMap(([name, list]) =>
       checkPlaceholders(['system', 'lists', name, 'each'], ownProperty(list, 'each'), NODE_PLACEHOLDERS),
     ),
@@ -70,7 +72,7 @@ export function checkProgram(system: unknown, known: SystemEntry | undefined): D
     ]),
     ...(isDescribed || definesClient(client) || ownProperty(client, 'sql') !== undefined
       ? checkClient(client)
-      : checkOwnClient(client, known)),
+      : checkOwnClient(client, systemEntry)),
   ];
 }
 

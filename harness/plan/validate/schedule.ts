@@ -36,8 +36,11 @@ export function checkSchedule(
     if (typeof entry !== 'object' || entry === null) continue;
     if (fault !== undefined) mistakes.push(...checkHostSupport(path, fault, entry, setting));
     // Skip the check for faults without effect in a recorded run, which must still open and replay.
-    const face = catalogue.isForReading || catalogue.isReplay ? undefined : lookup(faultDefinitions, fault);
-    mistakes.push(...(face?.validateScheduled?.(entry, validationContextOf(path, entry, setting)) ?? []));
+    const definition =
+      catalogue.isForReading || catalogue.isReplay ? undefined : lookup(faultDefinitions, fault);
+    mistakes.push(
+      ...(definition?.validateScheduled?.(entry, validationContextOf(path, entry, setting)) ?? []),
+    );
     if (setting.topology) mistakes.push(...checkNodes(path, fault ?? '', entry, setting.topology));
     mistakes.push(...checkMoment(path, entry, setting));
     mistakes.push(...checkFitsInRun(path, entry, ownProperty(data, 'time')));
@@ -51,8 +54,10 @@ function checkNodes(path: Path, fault: string, entry: object, { nodes, groups }:
   const skewed = typeof skews === 'object' && skews !== null ? Object.keys(skews) : [];
   const inSkews = skewed.map((node) => ['skews', node, node] as const);
   const inLists = ['nodes', 'links'].flatMap((field) => {
-    const named = ownProperty(entry, field);
-    return Array.isArray(named) ? named.map((text: unknown, index) => [field, index, text] as const) : [];
+    const fieldValue = ownProperty(entry, field);
+    return Array.isArray(fieldValue)
+      ? fieldValue.map((text: unknown, index) => [field, index, text] as const)
+      : [];
   });
   return [...inLists, ...inSkews].flatMap(([field, index, text]) => {
     const ends = typeof text !== 'string' ? [] : field === 'links' ? (parseLinkEnds(text) ?? []) : [text];

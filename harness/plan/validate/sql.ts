@@ -26,10 +26,10 @@ const NON_STEP_PLACEHOLDERS: { readonly [part: string]: readonly string[] } = {
 
 export function checkSqlClient(client: unknown, dialect: Dialect | undefined): Diagnostic[] {
   const statements = ownProperty(client, 'statements');
-  const known = dialect && formNames(dialect.catalogue);
+  const knownNames = dialect && formNames(dialect.catalogue);
   const unknown =
     typeof statements === 'string' &&
-    parseStatementNames(statements).find((name) => known?.includes(name) === false);
+    parseStatementNames(statements).find((name) => knownNames?.includes(name) === false);
   const mistakes = [
     ...checkParts(CLIENT_PATH, client),
     ...checkParts([...CLIENT_PATH, 'more'], ownProperty(client, 'more')),
@@ -45,12 +45,18 @@ export function checkSqlClient(client: unknown, dialect: Dialect | undefined): D
   const expected = 'basic, all, or names from `faultline list statements`';
   return [
     ...mistakes,
-    { path: [...CLIENT_PATH, 'statements'], at: 'value', message, expected, ...didYouMean(unknown, known!) },
+    {
+      path: [...CLIENT_PATH, 'statements'],
+      at: 'value',
+      message,
+      expected,
+      ...didYouMean(unknown, knownNames!),
+    },
   ];
 }
 
 export function checkSqlAction(path: Path, action: unknown, hasSqlClient: boolean): Diagnostic[] {
-  const other = ['http', 'command'].find((way) => ownProperty(action, way) !== undefined);
+  const other = ['http', 'command'].find((probeType) => ownProperty(action, probeType) !== undefined);
   if (other !== undefined)
     return [{ path, at: 'value', message: `${inBackticks(other)} and \`sql\` are mutually exclusive` }];
   if (!hasSqlClient)
@@ -86,17 +92,17 @@ function checkForm(path: Path, form: unknown, step: StepName): Diagnostic[] {
   return [{ path, at: 'value', message, hint: 'the statements of one form go into a nested list' }];
 }
 
-function checkPlaceholderNames(path: Path, value: unknown, known: readonly string[]): Diagnostic[] {
-  const word = placeholdersIn(value).find((one) => !known.includes(one));
+function checkPlaceholderNames(path: Path, value: unknown, knownNames: readonly string[]): Diagnostic[] {
+  const word = placeholdersIn(value).find((one) => !knownNames.includes(one));
   if (word === undefined) return [];
-  const expected = `one of ${known.map((name) => `{${name}}`).join(', ')}`;
+  const expected = `one of ${knownNames.map((name) => `{${name}}`).join(', ')}`;
   return [
     {
       path,
       at: 'value',
       message: `unknown placeholder ${inBackticks(`{${word}}`)}`,
       expected,
-      ...didYouMean(word, known),
+      ...didYouMean(word, knownNames),
     },
   ];
 }

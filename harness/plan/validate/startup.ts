@@ -34,7 +34,7 @@ export function checkStartup(
 
 function checkStartupFault(path: Path, entry: unknown): Diagnostic[] {
   const fault = correctedFaultName(entry);
-  if (fault !== undefined && !STARTUP_FAULTS.some((known) => known === fault)) {
+  if (fault !== undefined && !STARTUP_FAULTS.some((knownFault) => knownFault === fault)) {
     const message = `${inBackticks(fault)} cannot be injected before the workload begins`;
     return [{ path: [...path, 'fault'], at: 'value', message, expected: oneOf(STARTUP_FAULTS) }];
   }

@@ -65,7 +65,7 @@ export function checkTarget(path: Path, fault: string, entry: object, setting: T
   const target = ownProperty(entry, 'shape') === 'isolate-leader' ? 'leader' : ownProperty(entry, 'target');
   if (typeof target !== 'string' || !GROUP_NAME.test(target)) return [];
   const place = [...path, 'target'];
-  const wrong = (message: string, rest: { expected?: string; hint?: string } = {}): Diagnostic[] => [
+  const diagnosticsFor = (message: string, rest: { expected?: string; hint?: string } = {}): Diagnostic[] => [
     { path: place, at: 'value', message, ...rest },
   ];
   const isNamed = NAMED_TARGETS.some((name) => name === target);
@@ -75,7 +75,7 @@ export function checkTarget(path: Path, fault: string, entry: object, setting: T
     const isCandidate = (member: string): boolean =>
       candidates!.includes(member) || candidates!.includes(nodeOf(member));
     if (members.some(isCandidate)) return checkProcesses(place, fault, target, members);
-    return wrong(`target ${inBackticks(target)} is not in \`among\``);
+    return diagnosticsFor(`target ${inBackticks(target)} is not in \`among\``);
   }
   const isRole = !isNamed && ROLE_PATTERN.test(target);
   const hasGroups = topology !== undefined && topology.groups.size > topology.nodes.length;
@@ -85,14 +85,17 @@ export function checkTarget(path: Path, fault: string, entry: object, setting: T
     return [{ path: [...path, field], at: 'value', message, hint: 'add `status` to the system' }];
   }
   if (target === 'trigger' && ownProperty(entry, 'on') === undefined) {
-    return wrong('target `trigger` is the node that reached a mark, but this fault has no `on` mark', {
-      hint: 'name the mark with `on`, or choose another target',
-    });
+    return diagnosticsFor(
+      'target `trigger` is the node that reached a mark, but this fault has no `on` mark',
+      {
+        hint: 'name the mark with `on`, or choose another target',
+      },
+    );
   }
   if (NODE_ID.test(target)) {
     if (topology === undefined) return [];
     const expected = `${nodeRange(topology.nodes)}, or one of ${NAMED_TARGETS.join(', ')}`;
-    return wrong(`no node ${inBackticks(target)}`, { expected });
+    return diagnosticsFor(`no node ${inBackticks(target)}`, { expected });
   }
   if (!isNamed) {
     if (isRole && (roles === undefined || roles.includes(target))) return [];
@@ -106,7 +109,7 @@ export function checkTarget(path: Path, fault: string, entry: object, setting: T
   const needs = lookup(NODES_FOR_TARGET, target) ?? 1;
   if (candidates === undefined || candidates.length >= needs) return [];
   const owner = ownProperty(entry, 'among') === undefined ? 'this system' : '`among`';
-  return wrong(
+  return diagnosticsFor(
     `target ${inBackticks(target)} needs at least ${needs} nodes; ${owner} has ${candidates.length}`,
   );
 }
@@ -119,14 +122,14 @@ export function checkProcesses(
   members: readonly string[],
 ): Diagnostic[] {
   if (!members.some(isProcessId) || lookup(faults, fault)?.canHitProcess) return [];
-  const able = Object.values(faults).flatMap((other) => (other.canHitProcess ? [other.name] : []));
+  const processFaults = Object.values(faults).flatMap((other) => (other.canHitProcess ? [other.name] : []));
   const message = `${inBackticks(name)} is a process, but fault ${inBackticks(fault)} affects whole nodes`;
   return [
     {
       path,
       at: 'value',
       message,
-      hint: `use ${able.join(', ')}, or run the process on nodes of its own kind`,
+      hint: `use ${processFaults.join(', ')}, or run the process on nodes of its own kind`,
     },
   ];
 }

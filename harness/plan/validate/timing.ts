@@ -46,13 +46,13 @@ function recurrenceFields(timing: Timing): TimingFields {
 export function checkTiming(path: Path, fault: string, entry: object, time: unknown): Diagnostic[] {
   const mistakes: Diagnostic[] = [];
   const has = (field: string): boolean => ownProperty(entry, field) !== undefined;
-  const wrong = (field: string, at: Diagnostic['at'], message: string, hint?: string): void => {
+  const addMistake = (field: string, at: Diagnostic['at'], message: string, hint?: string): void => {
     mistakes.push({ path: [...path, field], at, message, ...(hint !== undefined && { hint }) });
   };
   for (const field of ['every', 'for']) {
     const span = parseSpan(ownProperty(entry, field));
     if (span && span.min > span.max) {
-      wrong(
+      addMistake(
         field,
         'value',
         `min is longer than max: ${formatDuration(span.min)}, ${formatDuration(span.max)}`,
@@ -61,7 +61,7 @@ export function checkTiming(path: Path, fault: string, entry: object, time: unkn
   }
   if (ownProperty(entry, 'always') === true) {
     for (const field of ['every', 'for', 'after', 'on'].filter(has)) {
-      wrong(
+      addMistake(
         field,
         'name',
         `${inBackticks(field)} and \`always: true\` are mutually exclusive`,
@@ -72,27 +72,27 @@ export function checkTiming(path: Path, fault: string, entry: object, time: unkn
   }
   if (has('on')) return mistakes;
   const defaults = lookup(faults, fault)?.defaults;
-  const every = has('every') ? parseSpan(ownProperty(entry, 'every')) : defaults && toSpan(defaults.every);
+  const interval = has('every') ? parseSpan(ownProperty(entry, 'every')) : defaults && toSpan(defaults.every);
   const lasts = has('for') ? parseSpan(ownProperty(entry, 'for')) : defaults && toSpan(defaults.for);
-  if (every && lasts && every.min > 0 && lasts.max >= every.min) {
+  if (interval && lasts && interval.min > 0 && lasts.max >= interval.min) {
     const field = has('for') ? 'for' : 'every';
-    const told = (name: string, length: number): string =>
+    const describeLength = (name: string, length: number): string =>
       `\`${name}\` is ${formatDuration(length)}${has(name) ? '' : ' by default'}`;
-    const message = `the fault must end before it starts again, but ${told('for', lasts.max)} and ${told('every', every.min)}`;
-    const hint = `make \`for\` shorter than ${formatDuration(every.min)}, or \`every\` longer than ${formatDuration(lasts.max)}`;
-    wrong(field, 'value', message, hint);
+    const message = `the fault must end before it starts again, but ${describeLength('for', lasts.max)} and ${describeLength('every', interval.min)}`;
+    const hint = `make \`for\` shorter than ${formatDuration(interval.min)}, or \`every\` longer than ${formatDuration(lasts.max)}`;
+    addMistake(field, 'value', message, hint);
   }
   const first = firstStart(entry, fault);
   const until = parseDurationMs(ownProperty(entry, 'until'));
   if (first !== undefined && until !== undefined && first >= until) {
     const message = `this fault never happens: it would first start at ${formatDuration(first)}`;
-    wrong('until', 'value', message, `set \`until\` to more than ${formatDuration(first)}`);
+    addMistake('until', 'value', message, `set \`until\` to more than ${formatDuration(first)}`);
   }
   const end = parseSpan(time ?? DEFAULTS.time)?.min;
   if (first !== undefined && end !== undefined && first >= end) {
     const field = has('after') || !has('every') ? 'after' : 'every';
     const message = `this fault never happens: it would first start at ${formatDuration(first)}, and the run ends at ${formatDuration(end)}`;
-    wrong(field, 'value', message, `set \`after\` to less than ${formatDuration(end)}`);
+    addMistake(field, 'value', message, `set \`after\` to less than ${formatDuration(end)}`);
   }
   return mistakes;
 }
@@ -100,9 +100,9 @@ export function checkTiming(path: Path, fault: string, entry: object, time: unkn
 /** Returns when a raw entry first starts, in ms, or undefined if it is not time-based or is invalid. */
 export function firstStart(entry: unknown, fault = ownProperty(entry, 'fault')): number | undefined {
   if (ownProperty(entry, 'always') === true || ownProperty(entry, 'on') !== undefined) return undefined;
-  const usual = lookup(faults, fault)?.defaults.every;
+  const defaultInterval = lookup(faults, fault)?.defaults.every;
   const first = ownProperty(entry, 'after') ?? ownProperty(entry, 'every');
-  return first === undefined ? usual && toSpan(usual).min : parseSpan(first)?.min;
+  return first === undefined ? defaultInterval && toSpan(defaultInterval).min : parseSpan(first)?.min;
 }
 
 /** Parses a raw duration to ms, or returns undefined if it is invalid. */
@@ -118,12 +118,13 @@ export function checkFitsInRun(path: Path, entry: unknown, time: unknown): Diagn
   ];
   const end = parseSpan(time ?? DEFAULTS.time)?.min;
   if (at === undefined || end === undefined) return [];
-  const wrong = (field: string, message: string): Diagnostic[] => [
+  const diagnosticsFor = (field: string, message: string): Diagnostic[] => [
     { path: [...path, field], at: 'value', message, hint: 'make `time` longer' },
   ];
-  if (at >= end) return wrong('at', `this entry starts after the run ends at ${formatDuration(end)}`);
+  if (at >= end)
+    return diagnosticsFor('at', `this entry starts after the run ends at ${formatDuration(end)}`);
   if (lasts === undefined || at + lasts <= end) return [];
-  return wrong('for', `this entry lasts beyond the end of the run at ${formatDuration(end)}`);
+  return diagnosticsFor('for', `this entry lasts beyond the end of the run at ${formatDuration(end)}`);
 }
 
 /** Parses a raw duration or range. Returns undefined for values that schema validation rejects anyway. */

@@ -32,7 +32,7 @@ interface ClientUnderTest {
   readonly ok: Reply;
   /** Errors that guarantee that a write had no effect, and errors that do not. */
   readonly noEffect: readonly Reply[];
-  readonly unknown: readonly Reply[];
+  readonly indefiniteReplies: readonly Reply[];
 }
 
 const serveWithoutHandshake: ClientUnderTest['serve'] = (onRequest) =>
@@ -52,7 +52,7 @@ const redisCase: ClientUnderTest = {
     '-BUSY Redis is busy running a script.\r\n',
     '-ERR Error running script (call to f_1): @user_script:1: -READONLY You cannot write\r\n',
   ],
-  unknown: [
+  indefiniteReplies: [
     '-ERR something new\r\n',
     '-UNBLOCKED force unblock from blocking operation\r\n',
     '-MISCONF Errors writing to the AOF file script: 1, on @user_script:2.\r\n',
@@ -63,7 +63,7 @@ const httpStoreCase = {
   serve: serveWithoutHandshake,
   ok: httpResponse(200, ''),
   noEffect: [httpResponse(503, '')],
-  unknown: [httpResponse(500, '')],
+  indefiniteReplies: [httpResponse(500, '')],
 };
 
 const CLIENTS_UNDER_TEST: { readonly [name: string]: ClientUnderTest } = {
@@ -71,7 +71,7 @@ const CLIENTS_UNDER_TEST: { readonly [name: string]: ClientUnderTest } = {
     serve: serveWithoutHandshake,
     ok: httpResponse(200, '{"header":{}}'),
     noEffect: [etcdError('etcdserver: too many requests')],
-    unknown: [
+    indefiniteReplies: [
       etcdError('etcdserver: no leader'),
       etcdError('etcdserver: request timed out'),
       httpResponse(200, '<html>'),
@@ -84,13 +84,13 @@ const CLIENTS_UNDER_TEST: { readonly [name: string]: ClientUnderTest } = {
     serve: serveWithoutHandshake,
     ok: httpResponse(201, ''),
     noEffect: [],
-    unknown: [httpResponse(500, ''), httpResponse(200, '<html>')],
+    indefiniteReplies: [httpResponse(500, ''), httpResponse(200, '<html>')],
   },
   postgres: {
     serve: (answer) => postgresServer({ answer }),
     ok: ROW_CHANGED_REPLY,
     noEffect: ['40001', '40P01', '23505', '55P03', '25006'].map((state) => pgError('ERROR', state)),
-    unknown: [
+    indefiniteReplies: [
       ...['58030', '53100', 'XX000', '57014', '08006', '40003'].map((state) => pgError('ERROR', state)),
       pgError('PANIC', '58030'),
       pgError('FATAL', '40001'),
@@ -100,19 +100,19 @@ const CLIENTS_UNDER_TEST: { readonly [name: string]: ClientUnderTest } = {
     serve: mysqlServer,
     ok: okPacket(1),
     noEffect: [1205, 1062, 1047].map(mysqlError),
-    unknown: [1213, 1180, 1317].map(mysqlError),
+    indefiniteReplies: [1213, 1180, 1317].map(mysqlError),
   },
   mysql: {
     serve: mysqlServer,
     ok: okPacket(1),
     noEffect: [1205, 1062, 1290].map(mysqlError),
-    unknown: [1213, 1180, 1317, 1598].map(mysqlError),
+    indefiniteReplies: [1213, 1180, 1317, 1598].map(mysqlError),
   },
   mongodb: {
     serve: mongoServer,
     ok: mongoAnswer({ ok: 1, n: 1, nModified: 1 }),
     noEffect: [mongoAnswer({ ok: 0, code: 10_107, errmsg: 'not primary' })],
-    unknown: [
+    indefiniteReplies: [
       mongoAnswer({ ok: 0, code: 11_602, errmsg: 'interrupted' }),
       mongoAnswer({ ok: 1, n: 1, writeConcernError: { code: 10_107, errmsg: 'not primary' } }),
     ],
@@ -123,7 +123,7 @@ const CLIENTS_UNDER_TEST: { readonly [name: string]: ClientUnderTest } = {
     read: { f: 'dequeue', key: 'k1' },
     ok: ackFrame,
     noEffect: [Buffer.concat([returnFrames, ackFrame])],
-    unknown: [nackFrame],
+    indefiniteReplies: [nackFrame],
   },
   'an HTTP mapping': {
     ...httpStoreCase,
@@ -192,7 +192,7 @@ describe.each(Object.entries(CLIENTS_UNDER_TEST))('%s', (name, subject) => {
   test('a write is `fail` only for an error that is known to be definite, and is never retried', async () => {
     const cases = [
       ...subject.noEffect.map((reply) => ({ reply, type: 'fail' })),
-      ...subject.unknown.map((reply) => ({ reply, type: 'info' })),
+      ...subject.indefiniteReplies.map((reply) => ({ reply, type: 'info' })),
     ];
     const { client, requests } = await start([...cases.map(({ reply }) => reply), subject.ok].map(replying));
     for (const { reply, type } of cases)
@@ -214,11 +214,11 @@ describe.each(Object.entries(CLIENTS_UNDER_TEST))('%s', (name, subject) => {
   });
 
   test('after a timeout a write is `info`, a read is `fail`, and a late reply is not used', async () => {
-    const late = (socket: Socket, expire: () => void): void => {
+    const answerLate = (socket: Socket, expire: () => void): void => {
       expire();
-      socket.write(subject.noEffect[0] ?? subject.unknown[0]!);
+      socket.write(subject.noEffect[0] ?? subject.indefiniteReplies[0]!);
     };
-    const { client, requests } = await start([late, late, replying(subject.ok)]);
+    const { client, requests } = await start([answerLate, answerLate, replying(subject.ok)]);
     expect(await invokeAndWait(client, write)).toEqual({ type: 'info', node: 'n1', error: 'timeout' });
     expect(await invokeAndWait(client, read)).toEqual({ type: 'fail', node: 'n1', error: 'timeout' });
     expect(await invokeAndWait(client, write)).toEqual({ type: 'ok', node: 'n1' });

@@ -59,7 +59,7 @@ export interface ClientModule<Connection = unknown> {
 /** Stack traces of this many different errors are written to clients.log. */
 const MAX_LOGGED_ERRORS = 20;
 /** How long `connect` may take, ms. */
-const CONNECT_TIMEOUT = 10_000;
+const CONNECT_TIMEOUT_MS = 10_000;
 const loggedErrors = new Set<string>();
 
 export class FunctionAdapter implements Adapter {
@@ -78,7 +78,7 @@ export class FunctionAdapter implements Adapter {
     this.#options = options;
     this.#connections = new Connections({
       open: (node, discard) => {
-        const cancel = env.after(CONNECT_TIMEOUT, discard);
+        const cancel = env.after(CONNECT_TIMEOUT_MS, discard);
         return (async () => module.connect?.(this.#contextOf(node)))().finally(cancel);
       },
       // Ignore errors on close: closing a broken connection often throws, and the operation already has its error.
@@ -91,7 +91,7 @@ export class FunctionAdapter implements Adapter {
     const abort = new AbortController();
     let result: unknown;
     try {
-      const connection = await this.#connections.use(node, attempt);
+      const connection = await this.#connections.acquire(node, attempt);
       attempt.onAbort(() => {
         abort.abort();
         this.#connections.drop(node);
@@ -108,7 +108,7 @@ export class FunctionAdapter implements Adapter {
         },
       };
       const operation = (this.#module as Record<string, OperationFunction>)[invocation.f]!;
-      attempt.sending();
+      attempt.markSending();
       result = await operation.call(this.#module, invocation, context);
     } catch (error) {
       return this.#failureOutcome(invocation, error, attempt);

@@ -16,7 +16,7 @@ async function invokeWithResponse(
   status: number,
   body = '',
 ) {
-  const { port, received } = await mockServer((_, socket) => socket.write(httpResponse(status, body)));
+  const { port, receivedChunks } = await mockServer((_, socket) => socket.write(httpResponse(status, body)));
   const env = envWithPorts(port);
   const client = createAdapterClient(
     env,
@@ -24,7 +24,7 @@ async function invokeWithResponse(
   );
   onTestFinished(() => client.close());
   const { node: _, ...completion } = await invokeAndWait(client, invocation, 60_000);
-  return { request: received.join(''), completion };
+  return { request: receivedChunks.join(''), completion };
 }
 
 test.each<[Invocation, Omit<HttpOperation, 'ok'>, RegExp]>([

@@ -82,8 +82,10 @@ function textOf(value: Json): string {
 /** A string that is only a placeholder becomes the value itself, with its JSON type. */
 function fillPlaceholders(json: Json, values: PlaceholderValues, texts: TemplateVars): Json {
   if (typeof json === 'string') {
-    const alone = /^\{(\w+)\}$/.exec(json)?.[1];
-    return alone !== undefined && Object.hasOwn(values, alone) ? values[alone]! : expandTemplate(json, texts);
+    const solePlaceholder = /^\{(\w+)\}$/.exec(json)?.[1];
+    return solePlaceholder !== undefined && Object.hasOwn(values, solePlaceholder)
+      ? values[solePlaceholder]!
+      : expandTemplate(json, texts);
   }
   if (Array.isArray(json)) return json.map((inner: Json) => fillPlaceholders(inner, values, texts));
   if (typeof json !== 'object' || json === null) return json;

@@ -18,24 +18,24 @@ export class LineAdapter implements Adapter {
     this.#env = env;
     this.#pool = pool;
     this.#clientId = number;
-    this.#pooledProgram = pool.take(env);
+    this.#pooledProgram = pool.acquire(env);
   }
 
   async invoke({ f, key, value, object, final }: Invocation, attempt: Attempt): Promise<Outcome> {
     const [env, pool] = [this.#env, this.#pool];
     if (this.#pooledProgram === undefined || this.#pooledProgram.program.hasEnded)
-      this.#pooledProgram = pool.take(env);
+      this.#pooledProgram = pool.acquire(env);
     const pooled = this.#pooledProgram;
     if (final) pool.checkAlive(env, pooled);
     // Mark the attempt as connected, so that a slow start of the client program does not cause a switch to another
     // node.
-    attempt.connected();
+    attempt.markConnected();
     try {
-      await pooled.started;
+      await pooled.whenStarted;
     } catch (error) {
       return { kind: 'error', error: `the client program ${(error as Error).message}` };
     }
-    attempt.sending();
+    attempt.markSending();
     const { node } = attempt;
     const address = env.reach(node!, 0).host;
     const timeout = Math.max(1, Math.round(attempt.timeLeft));

@@ -6,11 +6,11 @@ import type { ClientOptions } from './function-client.ts';
 import { LineProgram } from './line-program.ts';
 
 /** How long a program may take to answer `init`, ms: an interpreter on a busy machine is slow to start. */
-const START_TIMEOUT = 30_000;
+const START_TIMEOUT_MS = 30_000;
 /** The shorter limit that applies once the workload has ended, ms. */
-const FINAL_START_TIMEOUT = 5000;
+const FINAL_START_TIMEOUT_MS = 5000;
 /** How often a starting program is checked for a stall, ms. */
-const STALL_INTERVAL = 250;
+const STALL_INTERVAL_MS = 250;
 /** A program that has never worked ends the run if every check for this many ms shows a stall. */
 const STALL_LIMIT = 3000;
 const FLUSH_HINT =
@@ -27,7 +27,7 @@ export interface LineOptions {
 export interface PooledProgram {
   readonly program: LineProgram;
   /** Resolves when the program has answered `init`. */
-  readonly started: Promise<void>;
+  readonly whenStarted: Promise<void>;
 }
 
 export class LinePool {
@@ -46,7 +46,7 @@ export class LinePool {
     this.#options = options;
   }
 
-  take(env: ProgramEnv): PooledProgram {
+  acquire(env: ProgramEnv): PooledProgram {
     const { isShared } = this.#options;
     const existing = isShared ? this.#sharedProgram : this.#idlePrograms.pop();
     if (existing !== undefined && !existing.program.hasEnded) return existing;
@@ -55,8 +55,8 @@ export class LinePool {
     return started;
   }
 
-  release(pooled: PooledProgram): void {
-    if (!this.#options.isShared) this.#idlePrograms.push(pooled);
+  release(pooledProgram: PooledProgram): void {
+    if (!this.#options.isShared) this.#idlePrograms.push(pooledProgram);
   }
 
   /** Called if an operation timed out. The process may be stuck, so it is replaced unless it is shared. */
@@ -86,7 +86,7 @@ export class LinePool {
         env,
         this.#lastTimedOutProgram.withFailureCause(`answered no operation within its timeout; ${FLUSH_HINT}`),
       );
-    } else if (!this.#hasStarted && env.now() - this.#firstStart! > FINAL_START_TIMEOUT) {
+    } else if (!this.#hasStarted && env.now() - this.#firstStart! > FINAL_START_TIMEOUT_MS) {
       this.#abort(env, program.withFailureCause(`did not answer \`init\`; ${FLUSH_HINT}`));
     }
   }
@@ -102,34 +102,34 @@ export class LinePool {
     this.#firstStart ??= env.now();
     const program = new LineProgram(command, cwd, (problem) => this.#abort(env, problem));
     const nodes = Object.fromEntries(env.nodes.map((node) => [node, env.reach(node, 0).host]));
-    const timeout = sleep(START_TIMEOUT, undefined, { ref: false });
-    const started = Promise.race([program.request({ f: 'init', nodes, options }).answer, timeout]).then(
+    const timeout = sleep(START_TIMEOUT_MS, undefined, { ref: false });
+    const whenStarted = Promise.race([program.request({ f: 'init', nodes, options }).answer, timeout]).then(
       (answer) => {
         if (answer?.type === 'ok') return void (this.#hasStarted = true);
         const problem = answer
           ? `answered \`init\` with ${answer.type}${answer.error === undefined ? '' : ` (${answer.error})`}`
-          : `did not answer \`init\` within ${START_TIMEOUT / 1000} s; ${FLUSH_HINT}`;
+          : `did not answer \`init\` within ${START_TIMEOUT_MS / 1000} s; ${FLUSH_HINT}`;
         program.close();
         throw new Error(program.withFailureCause(problem));
       },
     );
     // Only a failed first start ends the run. A restart can fail merely because the program connects to a stopped node.
-    started.catch(({ message }: Error) => this.#hasStarted || this.#abort(env, message));
+    whenStarted.catch(({ message }: Error) => this.#hasStarted || this.#abort(env, message));
     if (!this.#hasStarted) this.#watchStart(env, program);
-    return { program, started };
+    return { program, whenStarted };
   }
 
   /** Ends the run without waiting for the start timeout if the program is evidently not going to answer `init`. */
   #watchStart(env: ProgramEnv, program: LineProgram): void {
-    let since = env.now();
+    let startTime = env.now();
     const timer = setInterval(() => {
       if (this.#hasStarted || program.hasEnded) return clearInterval(timer);
       const stall = program.stallEvidence('`init`');
-      if (stall === undefined) since = env.now();
-      if (env.now() - since < STALL_LIMIT) return;
+      if (stall === undefined) startTime = env.now();
+      if (env.now() - startTime < STALL_LIMIT) return;
       clearInterval(timer);
       this.#abort(env, `${stall}; ${FLUSH_HINT}`);
-    }, STALL_INTERVAL).unref();
+    }, STALL_INTERVAL_MS).unref();
   }
 
   #abort(env: ProgramEnv, problem: string): void {

@@ -73,10 +73,10 @@ export class LineProgram {
     return this.#exitDescription !== undefined;
   }
 
-  /** Returns `what`, followed by the line of output that looks like the cause, or else by the last lines. */
-  withFailureCause(what: string): string {
+  /** Returns `description`, followed by the line of output that looks like the cause, or else by the last lines. */
+  withFailureCause(description: string): string {
     return describeFailure(
-      what,
+      description,
       `${this.#outputTail}\n${this.#partialLine.slice(0, TAIL_LENGTH)}`.split('\n'),
     );
   }
@@ -171,8 +171,8 @@ export class LineProgram {
     process.stderr.write(text);
   }
 
-  #onExit(how: string): void {
-    this.#exitDescription ??= this.withFailureCause(how);
+  #onExit(exitDescription: string): void {
+    this.#exitDescription ??= this.withFailureCause(exitDescription);
     for (const { reject } of this.#pendingRequests.values()) reject(new Error(this.#exitDescription));
     this.#pendingRequests.clear();
   }

@@ -26,11 +26,14 @@ export async function loadClientModule(
   options: ClientOptions,
 ): Promise<CreateClient> {
   const subject = `the client module ${systemDisplayPath(path)}`;
-  const named = await withTimeout(IMPORT_TIMEOUT_S * 1000, importUserModule(path, 'client'));
-  if (named === undefined)
+  const moduleExports = await withTimeout(IMPORT_TIMEOUT_S * 1000, importUserModule(path, 'client'));
+  if (moduleExports === undefined)
     throw new SetupError(`${subject} did not finish loading within ${IMPORT_TIMEOUT_S} s`);
   // The default export covers CommonJS modules, and `delete`, which cannot name a function.
-  const module: ModuleExports = { ...(named['default'] as ModuleExports | undefined), ...named };
+  const module: ModuleExports = {
+    ...(moduleExports['default'] as ModuleExports | undefined),
+    ...moduleExports,
+  };
   const { createClient } = module;
   if (typeof createClient === 'function') {
     return (env, config) => {

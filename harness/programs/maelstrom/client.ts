@@ -44,9 +44,9 @@ export class MaelstromClient implements Client {
       done({ ...completion, type: isRead && completion.type === 'info' ? 'fail' : completion.type, node });
     if (LOG_FUNCTIONS.includes(f))
       return this.#logClient.invoke(invocation, send, finish(f !== 'send' && f !== 'commit'));
-    const known = REQUESTS[f];
-    if (known === undefined) throw new RangeError(`the protocol has no request for ${f}`);
-    send(known.body(invocation), known.answer, finish(known.isRead === true));
+    const requestKind = REQUESTS[f];
+    if (requestKind === undefined) throw new RangeError(`the protocol has no request for ${f}`);
+    send(requestKind.body(invocation), requestKind.answer, finish(requestKind.isRead === true));
   }
 
   waited(): number {
@@ -87,8 +87,8 @@ function errorCompletion(word: string, { code, text }: MessageBody): Completion 
     return { type: 'fail', error: CAS_MISMATCH_ERROR };
   const number = Number(code);
   const name = DEFINITE_ERRORS[number] ?? INDEFINITE_ERRORS[number];
-  const said = typeof text === 'string' && text !== '' ? `: ${text}` : '';
-  const error = `error ${jsonText(code ?? null)}${name === undefined ? '' : ` (${name})`}${said}`;
+  const textSuffix = typeof text === 'string' && text !== '' ? `: ${text}` : '';
+  const error = `error ${jsonText(code ?? null)}${name === undefined ? '' : ` (${name})`}${textSuffix}`;
   return { type: DEFINITE_ERRORS[number] === undefined ? 'info' : 'fail', error };
 }
 

@@ -103,9 +103,10 @@ function pollAll(keys: readonly string[], send: SendRequest, done: CompletionCal
   const all = new Map<string, OffsetAndMessage[]>(keys.map((key) => [key, []]));
   let polls = 0;
   const onMessages = (messages: MessagesByKey, completion: Completion): void => {
-    const wanted = new Map([...messages].filter(([key]) => all.has(key)));
-    for (const [key, pairs] of wanted) for (const pair of pairs) all.get(key)!.push(pair);
-    if (advanceOffsets(offsets, wanted) && ++polls < MAX_POLLS) pollOnce(offsets, send, done, onMessages);
+    const requestedMessages = new Map([...messages].filter(([key]) => all.has(key)));
+    for (const [key, pairs] of requestedMessages) for (const pair of pairs) all.get(key)!.push(pair);
+    if (advanceOffsets(offsets, requestedMessages) && ++polls < MAX_POLLS)
+      pollOnce(offsets, send, done, onMessages);
     else done({ ...completion, value: messagesJson(all) });
   };
   pollOnce(offsets, send, done, onMessages);

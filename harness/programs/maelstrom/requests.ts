@@ -30,8 +30,8 @@ const KINDS = {
   'a list': (value) => (value === null ? [] : isList(value) ? value : undefined),
   'an integer': (value) => (parseInteger(value) === undefined ? undefined : value),
   'the sum, an integer': (value) => (Number.isInteger(value) ? value : undefined),
-  'the same steps, reads filled in': (value, asked) =>
-    matchesInvokedSteps(value ?? [], asked) ? (value ?? []) : undefined,
+  'the same steps, reads filled in': (value, invocation) =>
+    matchesInvokedSteps(value ?? [], invocation) ? (value ?? []) : undefined,
   '{ "KEY": OFFSET }': (value) =>
     mapOf(value, (offset) => offset === null || parseInteger(offset) !== undefined),
   '{ "KEY": [[OFFSET, MESSAGE], …] }': (value) =>
@@ -69,17 +69,21 @@ const readRequest = (member: string, kind: ExpectedResult['kind']): Request => (
   isRead: true,
 });
 
-/** Returns whether `given` repeats the steps of the transaction, apart from the results of reads. */
-function matchesInvokedSteps(given: Json, { value }: Invocation): boolean {
-  const asked = value as readonly (readonly Json[])[];
+/** Returns whether `answeredSteps` repeats the steps of the transaction, apart from the results of reads. */
+function matchesInvokedSteps(answeredSteps: Json, { value }: Invocation): boolean {
+  const requestedSteps = value as readonly (readonly Json[])[];
   return (
-    isList(given) &&
-    given.length === asked.length &&
-    asked.every(([f, key, written], index) => {
-      const step = given[index];
+    isList(answeredSteps) &&
+    answeredSteps.length === requestedSteps.length &&
+    requestedSteps.every(([f, key, written], index) => {
+      const step = answeredSteps[index];
       if (!isList(step) || step.length !== 3) return false;
-      const [theirs, where, what] = step;
-      return theirs === f && where === key && (f === 'r' || JSON.stringify(what) === JSON.stringify(written));
+      const [stepFunction, stepKey, stepValue] = step;
+      return (
+        stepFunction === f &&
+        stepKey === key &&
+        (f === 'r' || JSON.stringify(stepValue) === JSON.stringify(written))
+      );
     })
   );
 }

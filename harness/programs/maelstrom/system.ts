@@ -14,11 +14,11 @@ import { REQUESTS } from './requests.ts';
 
 const MAX_NODES = 1000;
 
-export function maelstromSystem(described: ProgramSpec): SystemTraits {
-  const usesLabRpc = described.protocol === 'labrpc';
+export function maelstromSystem(programSpec: ProgramSpec): SystemTraits {
+  const usesLabRpc = programSpec.protocol === 'labrpc';
   return {
-    name: described.name,
-    about: `${usesLabRpc ? 'lab code in Go' : "speaks Maelstrom's protocol"}: ${described.command?.join(' ')}`,
+    name: programSpec.name,
+    about: `${usesLabRpc ? 'lab code in Go' : "speaks Maelstrom's protocol"}: ${programSpec.command?.join(' ')}`,
     roles: usesLabRpc ? ['leader', 'follower'] : [],
     leaderRole: 'leader',
     nodes: { default: 5, min: 1, max: MAX_NODES },
@@ -27,7 +27,7 @@ export function maelstromSystem(described: ProgramSpec): SystemTraits {
     options: {},
     readsEachNode: !usesLabRpc,
     prepare: () => {
-      const [program = ''] = commandOf(described).argv;
+      const [program = ''] = commandOf(programSpec).argv;
       if (program.includes('/')) checkExecutable(program);
       else locateExecutables(requiredExecutables([program]), sandboxEnvironment()['PATH'] ?? '');
       return Promise.resolve();
@@ -43,8 +43,8 @@ export function commandOf({ command = [], folder, env = {} }: ProgramSpec): Comm
 
 /** Throws `SetupError` with advice if the file cannot be executed. */
 function checkExecutable(path: string): void {
-  const shown = relative(process.cwd(), path);
-  const name = shown.startsWith('..') ? path : `./${shown}`;
+  const displayPath = relative(process.cwd(), path);
+  const name = displayPath.startsWith('..') ? path : `./${displayPath}`;
   const stat = statSync(path, { throwIfNoEntry: false });
   if (stat === undefined) throw new SetupError(`there is no program ${name}`);
   if (stat.isDirectory()) throw new SetupError(`${name} is a folder, not a program`);

@@ -73,10 +73,10 @@ export function callout(tone: Tone, title: string | undefined, sentences: readon
 }
 
 /** Shows `part of whole` with a bar. */
-export function ratioBar(part: number, whole: number, tone: Tone = 'neutral'): Markup {
-  const width = whole === 0 || part === 0 ? 0 : Math.max(2, (100 * part) / whole);
+export function ratioBar(part: number, total: number, tone: Tone = 'neutral'): Markup {
+  const width = total === 0 || part === 0 ? 0 : Math.max(2, (100 * part) / total);
   const bar = markup`<svg aria-hidden="true"><rect width="${width.toFixed(1)}%" height="100%"></rect></svg>`;
-  return markup`<span class="ratio ${tone}">${bar}${count(part)} of ${count(whole)}</span>`;
+  return markup`<span class="ratio ${tone}">${bar}${count(part)} of ${count(total)}</span>`;
 }
 
 /** The frame of a chart, which `page/line-chart.ts` fills. */

@@ -27,7 +27,7 @@ export interface Page {
   /** The address of the list of runs, if there is one. */
   readonly home?: string | undefined;
   /** Content above the first section. */
-  readonly lead?: Content;
+  readonly introduction?: Content;
   readonly sections: readonly (Section | undefined)[];
   readonly data?: ScriptData;
 }
@@ -44,7 +44,16 @@ export function badge({ text, tone }: Status): Markup {
   return markup`<span class="badge ${tone}">${text}</span>`;
 }
 
-export function pageHtml({ kind, title, status, facts, home, lead, data = {}, ...page }: Page): string {
+export function pageHtml({
+  kind,
+  title,
+  status,
+  facts,
+  home,
+  introduction,
+  data = {},
+  ...page
+}: Page): string {
   // `build/page.js` writes both files.
   const style = readFileSync(compiledFile(import.meta.url, 'page.min.css'), 'utf8');
   const script = readFileSync(compiledFile(import.meta.url, 'page.min.js'), 'utf8');
@@ -71,7 +80,7 @@ export function pageHtml({ kind, title, status, facts, home, lead, data = {}, ..
 </div></header>
 ${links.length > 2 && markup`<nav aria-label="Sections"><div class="column">${links}</div></nav>`}
 <main class="column">
-${lead}
+${introduction}
 ${sections.map(({ id, title, body }) => markup`<section id="${id}"><h2>${title}</h2>${body}</section>\n`)}</main>
 <footer class="column">Faultline ${packageVersion()}</footer>
 <script type="application/json" id="data">${scriptJson(data)}</script>

@@ -11,7 +11,7 @@ export interface ResultRow {
   /** The addresses of its page, if it has one, and of its files. */
   readonly page: string | undefined;
   readonly files: string | undefined;
-  readonly started: Date | undefined;
+  readonly startedAt: Date | undefined;
   readonly status: Status;
   readonly host?: string;
   /** The number of a run's operations, or of a campaign's seeds. */
@@ -38,7 +38,7 @@ ${columnFilter('Result', rows, ({ status }) => status.text)}${columnFilter('Host
       ['Campaigns', count(campaigns.length)],
       ['Runs', count(runs.length)],
     ],
-    lead: rows.length === 0 ? empty : filters,
+    introduction: rows.length === 0 ? empty : filters,
     sections: [listSection('Campaign', 'Seeds', campaigns), listSection('Run', 'Operations', runs)],
   });
 }
@@ -55,13 +55,13 @@ function columnFilter(
 
 function listSection(kind: string, unit: string, rows: readonly ResultRow[]): Section | undefined {
   if (rows.length === 0) return undefined;
-  const cells = rows.map(({ name, page, files, started, status, host, size, findings }) => [
+  const cells = rows.map(({ name, page, files, startedAt, status, host, size, findings }) => [
     link(page, name),
     badge(status),
     findingList(findings),
     host,
     size !== undefined && count(size),
-    started && formatUtc(started),
+    startedAt && formatUtc(startedAt),
     link(files, 'Browse'),
   ]);
   const columns = [

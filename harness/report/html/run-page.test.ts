@@ -175,7 +175,7 @@ describe.runIf(hasBrowser)("a run's page", () => {
 
   test('the run page draws the chart of a run with a single time bucket, and omits empty sections', async () => {
     const series = { width: 12.5, end: 3, buckets: [{ ok: 3, fail: 0, info: 0, p50: 2, p99: 3 }] };
-    const page = await open({ series, faults: [], logs: null, why: undefined, counterexample: null });
+    const page = await open({ series, faults: [], logs: null, whyReport: undefined, counterexample: null });
     expect(await hasColour(page, '#rate', 'valid')).toBe(true);
     expect((await page.locator('h2').allTextContents()).join()).not.toMatch(
       /logs|faults|Cause|Counterexample/,

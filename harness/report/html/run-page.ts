@@ -31,7 +31,7 @@ export interface RunPage extends Pick<Page, 'kind' | 'title' | 'facts' | 'home'>
   readonly commands: readonly { readonly purpose: string; readonly line: string }[];
   /** The stacks of crashed or stuck threads. */
   readonly stacks?: readonly string[];
-  readonly why?: WhyReport | undefined;
+  readonly whyReport?: WhyReport | undefined;
   readonly proofs: readonly TransactionProof[];
   /** Message diagrams of the most relevant operations. Empty if no messages were recorded. */
   readonly diagrams: readonly Diagram[];
@@ -46,11 +46,11 @@ export interface RunPage extends Pick<Page, 'kind' | 'title' | 'facts' | 'home'>
 const MAX_FAULT_ROWS = 12;
 
 export function runPageHtml(run: RunPage): string {
-  const { status, explanation, counterexample, history, series, faults, logs, why } = run;
-  const timeline = whyChart(why);
+  const { status, explanation, counterexample, history, series, faults, logs, whyReport } = run;
+  const timeline = whyChart(whyReport);
   return pageHtml({
     ...run,
-    lead: explanation && callout(status.tone, explanation.pattern, explanation.sentences),
+    introduction: explanation && callout(status.tone, explanation.pattern, explanation.sentences),
     sections: [
       checksSection(run),
       run.stacks?.length ? { id: 'stacks', title: 'Stacks', body: codeBlock(run.stacks) } : undefined,
@@ -61,7 +61,7 @@ export function runPageHtml(run: RunPage): string {
             title: 'Commands',
             body: run.commands.map(({ line, purpose }) => copyableCommand(line, purpose)),
           },
-      why && whySection(why),
+      whyReport && whySection(whyReport),
       counterexample === null ? undefined : counterexampleSection(counterexample),
       ...run.proofs.map(proofSection),
       history === null ? undefined : historySection(history, counterexample === null),
@@ -92,12 +92,12 @@ function checksSection({ checks, status }: RunPage): Section {
 
 function messagesSection(diagrams: readonly Diagram[]): Section | undefined {
   if (diagrams.length === 0) return undefined;
-  const drawn = diagrams.map(({ title, lines }, index) => {
+  const renderedDiagrams = diagrams.map(({ title, lines }, index) => {
     const spans = lines.map(({ kind, text }) => markup`<span class="${kind}">${text}</span>\n`);
     return markup`<details${index === 0 && ' open'}><summary>${title}</summary><pre class="messages">${spans}</pre></details>`;
   });
   const hint = note('The messages that clients, nodes and services exchanged for an operation.');
-  return { id: 'messages', title: 'Messages', body: [hint, drawn] };
+  return { id: 'messages', title: 'Messages', body: [hint, renderedDiagrams] };
 }
 
 function chartsSection({ series, logs }: RunPage): Section | undefined {

@@ -32,20 +32,20 @@ const STATUS_BY_CONCLUSION: { readonly [conclusion in WhyFactor['conclusion']]: 
 };
 const CHART_ID = 'why-chart';
 
-export function whySection(why: WhyReport): Section {
-  return { id: 'cause', title: 'Cause', body: whyContent(why) };
+export function whySection(whyReport: WhyReport): Section {
+  return { id: 'cause', title: 'Cause', body: whyContent(whyReport) };
 }
 
 /** Returns the data of the chart that `whyContent` contains, if it has one. */
-export function whyChart(why: WhyReport | undefined, id = CHART_ID): WhyChart | undefined {
-  const points = why?.timeline?.points.filter(({ runs }) => runs > 0) ?? [];
-  if (why?.timeline === undefined || points.length === 0) return undefined;
-  const { interval, end } = why.timeline;
+export function whyChart(whyReport: WhyReport | undefined, id = CHART_ID): WhyChart | undefined {
+  const points = whyReport?.timeline?.points.filter(({ runs }) => runs > 0) ?? [];
+  if (whyReport?.timeline === undefined || points.length === 0) return undefined;
+  const { interval, end } = whyReport.timeline;
   return { id, points, end, interval: interval && { from: interval.from.at, until: interval.to.at } };
 }
 
-export function whyContent(why: WhyReport, id = CHART_ID): Content {
-  const { finding, runs, undecided, interrupted, timeline, factors, functions, notes } = why;
+export function whyContent(whyReport: WhyReport, id = CHART_ID): Content {
+  const { finding, runs, undecided, interrupted, timeline, factors, functions, notes } = whyReport;
   return [
     note([
       `From ${plural(runs, 'run')} of `,
@@ -55,9 +55,9 @@ export function whyContent(why: WhyReport, id = CHART_ID): Content {
       undecided > 0 && `, of which ${count(undecided)} decided nothing`,
       interrupted ? '. It was interrupted.' : '.',
     ]),
-    timeline && whyChart(why) && timelineContent(timeline, id),
+    timeline && whyChart(whyReport) && timelineContent(timeline, id),
     factors.length > 0 && factorsContent(factors),
-    functions && functionsContent(why, functions),
+    functions && functionsContent(whyReport, functions),
     notes.map(note),
   ];
 }
@@ -87,10 +87,10 @@ function spanContent(
   { from, to }: { readonly from: WhyPoint; readonly to: WhyPoint },
   { events, omitted, preceding = [] }: WhySpan,
 ): Content {
-  const list = (title: string, shown: readonly WhyEvent[]): Content =>
+  const list = (title: string, shownEvents: readonly WhyEvent[]): Content =>
     longTable(
       [numberColumn('Time'), narrowColumn('Kind'), narrowColumn('Node'), title],
-      shown.map(({ at, kind, node, text }) => [preciseMoment(at), kind, node, code(text)]),
+      shownEvents.map(({ at, kind, node, text }) => [preciseMoment(at), kind, node, code(text)]),
       MAX_ROWS,
     );
   return [
@@ -133,10 +133,10 @@ function factorsContent(factors: readonly WhyFactor[]): Content {
   ];
 }
 
-function functionsContent(why: WhyReport, { neighbours, only }: WhyFunctions): Content {
+function functionsContent(whyReport: WhyReport, { neighbours, only }: WhyFunctions): Content {
   const others = plural(neighbours, 'similar passing run');
   if (only.length === 0) return note(`Every function of the failing run also ran in one of ${others}.`);
-  const { earlier, later } = functionsByTime(why);
+  const { earlier, later } = functionsByTime(whyReport);
   const rows = [...earlier, ...later].map(({ name, file, node, at }) => [
     code(name),
     file,

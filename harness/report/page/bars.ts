@@ -45,25 +45,27 @@ export function bar({ id, text, node }: DrawnOperation, options: BarOptions): SV
   const y = row * ROW_HEIGHT;
   const isNodeShown = node !== null && (freeRange !== undefined || right - left > MIN_WIDTH_FOR_NODE);
   const label = `${prefix}${isNodeShown ? `${node}: ` : ''}${text}`;
-  const inside = { x: left + 5, width: right - left - 8, anchor: 'start' };
+  const insidePlacement = { x: left + 5, width: right - left - 8, anchor: 'start' };
   const places =
-    freeRange === undefined || label.length * CHAR_WIDTH <= inside.width
-      ? [inside]
+    freeRange === undefined || label.length * CHAR_WIDTH <= insidePlacement.width
+      ? [insidePlacement]
       : [
-          inside,
+          insidePlacement,
           { x: right + 5, width: freeRange[1] - right - 8, anchor: 'start' },
           { x: left - 5, width: left - freeRange[0] - 8, anchor: 'end' },
         ];
   const { x, width, anchor } = places.reduce((best, place) => (place.width > best.width ? place : best));
-  const shown = truncateToWidth(label, width);
+  const shownLabel = truncateToWidth(label, width);
   // A label beside its bar covers the bars of other operations.
-  const length = shown.length * CHAR_WIDTH + 6;
+  const length = shownLabel.length * CHAR_WIDTH + 6;
   const backing = { class: 'backing', x: anchor === 'end' ? x + 3 - length : x - 3, width: length };
   const group = svgElement(
     'g',
     { class: `bar ${classes}`, role: 'button', 'data-id': id, ...(freeRange && { tabindex: 0 }) },
     svgElement('title', {}, details),
-    ...(x === inside.x ? [] : [svgElement('rect', { ...backing, y: y + 3, height: ROW_HEIGHT - 6 })]),
+    ...(x === insidePlacement.x
+      ? []
+      : [svgElement('rect', { ...backing, y: y + 3, height: ROW_HEIGHT - 6 })]),
     svgElement('rect', {
       class: 'body',
       x: left,
@@ -72,7 +74,7 @@ export function bar({ id, text, node }: DrawnOperation, options: BarOptions): SV
       height: ROW_HEIGHT - 8,
       rx: 3,
     }),
-    svgElement('text', { x, y: y + 18, 'text-anchor': anchor }, shown),
+    svgElement('text', { x, y: y + 18, 'text-anchor': anchor }, shownLabel),
   );
   group.addEventListener('click', onSelect);
   onKeys(group, { Enter: onSelect, ' ': onSelect });
@@ -81,12 +83,12 @@ export function bar({ id, text, node }: DrawnOperation, options: BarOptions): SV
 
 /** Removes each label that another operation's label covers, because the rest of it would read as part of that one. */
 export function removeCoveredLabels(picture: SVGElement): void {
-  const number = (of: Element, name: string): number => Number(of.getAttribute(name));
+  const number = (element: Element, name: string): number => Number(element.getAttribute(name));
   const rowOf = (part: Element): number => Math.floor(number(part, 'y') / ROW_HEIGHT);
   const labels = [...picture.querySelectorAll('.bar:not(.involved) text')];
   for (const backing of picture.querySelectorAll('.backing')) {
     const [left, right] = [number(backing, 'x'), number(backing, 'x') + number(backing, 'width')];
-    for (const label of labels.filter((each) => rowOf(each) === rowOf(backing))) {
+    for (const label of labels.filter((otherLabel) => rowOf(otherLabel) === rowOf(backing))) {
       const x = number(label, 'x');
       if (x < right && x + label.textContent.length * CHAR_WIDTH > left) label.remove();
     }
@@ -95,8 +97,8 @@ export function removeCoveredLabels(picture: SVGElement): void {
 
 /** Marks the bar of one operation as selected, without replacing elements, so that the keyboard focus stays. */
 export function markSelected(frame: HTMLElement, id: number | undefined): void {
-  for (const each of frame.querySelectorAll<SVGElement>('.bar'))
-    each.classList.toggle('selected', each.dataset['id'] === String(id));
+  for (const barElement of frame.querySelectorAll<SVGElement>('.bar'))
+    barElement.classList.toggle('selected', barElement.dataset['id'] === String(id));
 }
 
 export function processLabels(processes: readonly string[]): SVGElement[] {

@@ -3,20 +3,20 @@ import type { Bucket, GrowthChart, RunData, WhyChart } from './data.ts';
 import { seconds } from './dom.ts';
 import { faultBand, faultText } from './fault-band.ts';
 import { formatNumber, lineChart, type ChartLine } from './line-chart.ts';
-import type { OnSelect } from './log-view.ts';
+import type { SelectionListener } from './log-view.ts';
 import { tickSeconds } from './ticks.ts';
 
 export function performanceCharts(
   { series: { width, end, buckets }, faults }: RunData,
-  select: OnSelect,
+  select: SelectionListener,
 ): void {
   if (buckets.length === 0) return;
   // The last x closes the last step.
   const x = [...buckets.map((_, index) => index * width), end];
   const period = (index: number) => ({ from: x[index]!, until: x[index + 1]! });
-  const values = (of: (bucket: Bucket, duration: number) => number | null): (number | null)[] => {
-    const each = buckets.map((bucket, index) => of(bucket, (x[index + 1]! - x[index]!) / 1000));
-    return [...each, each.at(-1)!];
+  const values = (valueOf: (bucket: Bucket, duration: number) => number | null): (number | null)[] => {
+    const bucketValues = buckets.map((bucket, index) => valueOf(bucket, (x[index + 1]! - x[index]!) / 1000));
+    return [...bucketValues, bucketValues.at(-1)!];
   };
   const draw = (id: string, unit: string, lines: readonly ChartLine[]): void =>
     lineChart(id, {
@@ -25,7 +25,7 @@ export function performanceCharts(
       shape: 'steps',
       formatX: tickSeconds,
       selectable: buckets.length,
-      shaded: faults,
+      shadedIntervals: faults,
       syncKey: 'run',
       ...(id === 'rate' && { band: (axis, bandWidth) => faultBand(faults, axis, bandWidth) }),
       describe(index) {
@@ -93,7 +93,7 @@ export function whyChart({ id, points, end, interval }: WhyChart, run: RunData |
     formatX: tickSeconds,
     formatY: (percent) => `${percent}%`,
     maxY: 100,
-    shaded: interval === null ? [] : [interval],
+    shadedIntervals: interval === null ? [] : [interval],
     ...(run && { band: (axis, width) => faultBand(run.faults, axis, width) }),
     describe(index) {
       const { at, runs, failed } = points[index]!;

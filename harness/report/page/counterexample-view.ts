@@ -14,7 +14,7 @@ import {
 import type { Counterexample, FaultWindow, Operation, OrderStep } from './data.ts';
 import { byId, element, onKeys, onResize, svgElement } from './dom.ts';
 import { faultBand, faultShades, type TimeAxis } from './fault-band.ts';
-import type { OnSelect } from './log-view.ts';
+import type { SelectionListener } from './log-view.ts';
 import { ticks, tickSeconds } from './ticks.ts';
 
 const MAX_ZOOM = 40;
@@ -25,22 +25,22 @@ const TICK_WIDTH = 100;
 export class CounterexampleView {
   readonly #counterexample: Counterexample;
   readonly #faults: readonly FaultWindow[];
-  readonly #onSelect: OnSelect;
+  readonly #onSelect: SelectionListener;
   readonly #frame = byId('timeline');
   readonly #toScaleCheckbox = byId<HTMLInputElement>('to-scale');
   readonly #orderSelect = byId<HTMLSelectElement>('orders');
   /** The distinct times of the invocations and completions, in order. */
-  readonly #times: readonly number[];
+  readonly #eventTimes: readonly number[];
   #zoom = 1;
   #step: number;
-  #selected: number | undefined;
+  #selectedOperation: number | undefined;
 
-  constructor(counterexample: Counterexample, faults: readonly FaultWindow[], onSelect: OnSelect) {
+  constructor(counterexample: Counterexample, faults: readonly FaultWindow[], onSelect: SelectionListener) {
     this.#counterexample = counterexample;
     this.#faults = faults;
     this.#onSelect = onSelect;
     const times = counterexample.operations.flatMap(({ from, until }) => [from, until ?? from]);
-    this.#times = [...new Set(times)].sort((a, b) => a - b);
+    this.#eventTimes = [...new Set(times)].sort((a, b) => a - b);
     this.#step = this.#steps.length - 1;
   }
 
@@ -84,7 +84,7 @@ export class CounterexampleView {
 
   /** Unless the axis is to scale, events are evenly spaced, which separates operations that are microseconds apart. */
   #timeAxis(width: number): TimeAxis {
-    const times = this.#times;
+    const times = this.#eventTimes;
     const [from, until] = [times[0]!, times.at(-1)!];
     const fraction = (ms: number): number => {
       if (this.#toScaleCheckbox.checked || from === until) return (ms - from) / Math.max(1e-6, until - from);
@@ -98,34 +98,38 @@ export class CounterexampleView {
   }
 
   #axisTicks({ from, until, x }: TimeAxis, width: number): readonly AxisTick[] {
-    const shown: AxisTick[] = [];
-    for (const time of this.#toScaleCheckbox.checked ? ticks(from, until, width / TICK_WIDTH) : this.#times)
-      if (x(time) >= (shown.at(-1)?.x ?? -Infinity) + 0.8 * TICK_WIDTH)
-        shown.push({ x: x(time), text: tickSeconds(Number(time.toFixed(3))) });
-    return shown;
+    const shownTicks: AxisTick[] = [];
+    for (const time of this.#toScaleCheckbox.checked
+      ? ticks(from, until, width / TICK_WIDTH)
+      : this.#eventTimes)
+      if (x(time) >= (shownTicks.at(-1)?.x ?? -Infinity) + 0.8 * TICK_WIDTH)
+        shownTicks.push({ x: x(time), text: tickSeconds(Number(time.toFixed(3))) });
+    return shownTicks;
   }
 
   #draw(): void {
     const { operations } = this.#counterexample;
     const width =
-      Math.max(LABEL_WIDTH + 80 + MIN_EVENT_WIDTH * (this.#times.length - 1), this.#frame.clientWidth) *
+      Math.max(LABEL_WIDTH + 80 + MIN_EVENT_WIDTH * (this.#eventTimes.length - 1), this.#frame.clientWidth) *
       this.#zoom;
     const axis = this.#timeAxis(width);
     const shownTicks = this.#axisTicks(axis, width);
     const processes = [...new Set(operations.map(({ process }) => process))];
     const height = processes.length * ROW_HEIGHT + 4;
-    const placed = this.#steps.slice(1, this.#step + 1).map(({ operation }) => operation!);
+    const orderedIds = this.#steps.slice(1, this.#step + 1).map(({ operation }) => operation!);
     const picture = svgElement(
       'svg',
       { class: 'rows', width, height, 'aria-label': 'Operations of the counterexample' },
       faultShades(this.#faults, axis, height),
       ...gridLines(shownTicks, height),
       ...processLabels(processes),
-      ...operations.map((each) => this.#drawBar(each, processes.indexOf(each.process), axis, width, placed)),
+      ...operations.map((operation) =>
+        this.#drawBar(operation, processes.indexOf(operation.process), axis, width, orderedIds),
+      ),
     );
     this.#frame.replaceChildren(axisLabels(shownTicks, width), faultBand(this.#faults, axis, width), picture);
-    markSelected(this.#frame, this.#selected);
-    this.#explainStep(placed.length);
+    markSelected(this.#frame, this.#selectedOperation);
+    this.#explainStep(orderedIds.length);
   }
 
   #drawBar(
@@ -133,14 +137,14 @@ export class CounterexampleView {
     row: number,
     { x }: TimeAxis,
     width: number,
-    placed: readonly number[],
+    orderedIds: readonly number[],
   ): SVGElement {
     const { id, process, from, until } = operation;
     const { operations, blocked } = this.#counterexample;
     const siblings = operations.filter((other) => other.process === process);
     const index = siblings.indexOf(operation);
     const [before, after] = [siblings[index - 1], siblings[index + 1]];
-    const place = placed.indexOf(id);
+    const place = orderedIds.indexOf(id);
     const kind = id === blocked ? 'blocked' : place >= 0 ? 'placed' : 'waiting';
     return bar(operation, {
       left: x(from),
@@ -151,18 +155,18 @@ export class CounterexampleView {
       freeRange: [before ? x(from) : LABEL_WIDTH, after ? x(after.from) : width],
       details: detailsOf(operation),
       onSelect: () => {
-        markSelected(this.#frame, (this.#selected = id));
+        markSelected(this.#frame, (this.#selectedOperation = id));
         this.#onSelect(selectionOf(operation));
       },
     });
   }
 
-  #explainStep(placed: number): void {
+  #explainStep(orderedCount: number): void {
     const step = this.#steps[this.#step];
     if (step === undefined) return;
     const { operations } = this.#counterexample;
     const textOf = (id: number): string => `op ${id}: ${operations.find((one) => one.id === id)?.text ?? ''}`;
-    byId('place').textContent = `${placed} of ${operations.length} in order`;
+    byId('place').textContent = `${orderedCount} of ${operations.length} in order`;
     byId<HTMLButtonElement>('earlier').disabled = this.#step === 0;
     byId<HTMLButtonElement>('later').disabled = this.#step >= this.#steps.length - 1;
     const last = step.operation === undefined ? 'Before any operation' : `After ${textOf(step.operation)}`;

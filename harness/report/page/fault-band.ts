@@ -82,10 +82,10 @@ function rowsOf(
     const text = label(bar.fault);
     const length = text === '' ? 0 : Math.min(text.length, 40) * CHAR_WIDTH + 10;
     const start = Math.max(0, Math.min(bar.left, width - length));
-    const placed = { ...bar, start, end: Math.max(bar.right, start + length) };
+    const placedBar = { ...bar, start, end: Math.max(bar.right, start + length) };
     const row = rows.find((others) => others.at(-1)!.end <= start + (length === 0 ? 2 : 0));
-    if (row === undefined) rows.push([placed]);
-    else row.push(placed);
+    if (row === undefined) rows.push([placedBar]);
+    else row.push(placedBar);
   }
   return rows;
 }

@@ -18,11 +18,12 @@ export function filterResults(): void {
     return field.value === '' || cell?.textContent === field.value;
   };
   const apply = (): void => {
-    for (const each of rows) each.row.hidden = !fields.every((field) => matches(each, field));
+    for (const entry of rows) entry.row.hidden = !fields.every((field) => matches(entry, field));
     for (const section of queryAll('main section'))
       section.hidden = section.querySelector('tbody tr:not([hidden])') === null;
-    const shown = rows.filter(({ row }) => !row.hidden).length;
-    byId('filter-count').textContent = shown === rows.length ? '' : `${shown} of ${rows.length} shown`;
+    const shownCount = rows.filter(({ row }) => !row.hidden).length;
+    byId('filter-count').textContent =
+      shownCount === rows.length ? '' : `${shownCount} of ${rows.length} shown`;
   };
   const saved = new URLSearchParams(location.search);
   for (const field of fields) {

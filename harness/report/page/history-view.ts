@@ -14,7 +14,7 @@ import {
 import type { HistoryExcerpt, HistoryOperation, Interval, RunData } from './data.ts';
 import { queryAll, byId, element, truncateToWidth, onKeys, onResize, svgElement } from './dom.ts';
 import { faultBand, faultShades, type TimeAxis } from './fault-band.ts';
-import type { OnSelect } from './log-view.ts';
+import type { SelectionListener } from './log-view.ts';
 import { onDrag, Viewport } from './viewport.ts';
 import { ticks, tickSeconds } from './ticks.ts';
 
@@ -26,19 +26,21 @@ const MIN_INVOLVED_WIDTH = 10;
 export class HistoryView {
   readonly #run: RunData;
   readonly #excerpt: HistoryExcerpt;
-  readonly #onSelect: OnSelect;
+  readonly #onSelect: SelectionListener;
   readonly #frame = byId('operations');
   readonly #keyFilter = byId<HTMLInputElement>('history-key') as HTMLInputElement | null;
   readonly #allOperations: readonly HistoryOperation[];
   readonly #focus: HistoryOperation;
   readonly #viewport: Viewport;
-  #selected: number | undefined;
+  #selectedOperation: number | undefined;
 
-  constructor(run: RunData, excerpt: HistoryExcerpt, onSelect: OnSelect) {
+  constructor(run: RunData, excerpt: HistoryExcerpt, onSelect: SelectionListener) {
     this.#run = run;
     this.#excerpt = excerpt;
     this.#onSelect = onSelect;
-    const distinct = new Map([...excerpt.operations, ...excerpt.involved].map((each) => [each.id, each]));
+    const distinct = new Map(
+      [...excerpt.operations, ...excerpt.involved].map((operation) => [operation.id, operation]),
+    );
     this.#allOperations = [...distinct.values()].sort((a, b) => a.id - b.id);
     this.#focus = distinct.get(excerpt.focus)!;
     this.#viewport = new Viewport(intervalOf(this.#allOperations), excerpt.hasTimes ? 0.01 : 4, () =>
@@ -98,7 +100,7 @@ export class HistoryView {
   }
 
   #selectOperation(operation: HistoryOperation): void {
-    markSelected(this.#frame, (this.#selected = operation.id));
+    markSelected(this.#frame, (this.#selectedOperation = operation.id));
     byId('operations-readout').textContent = detailsOf(operation, this.#excerpt.hasTimes);
     this.#onSelect(selectionOf(operation));
   }
@@ -110,7 +112,9 @@ export class HistoryView {
     const x = (position: number): number =>
       LABEL_WIDTH + Math.max(0, Math.min(1, (position - from) / (until - from))) * (width - LABEL_WIDTH);
     const axis = { from, until, x };
-    const visible = this.#operations.filter((each) => (each.until ?? until) >= from && each.from <= until);
+    const visible = this.#operations.filter(
+      (operation) => (operation.until ?? until) >= from && operation.from <= until,
+    );
     const involved = visible.filter(({ isInvolved }) => isInvolved);
     const others = visible.filter(({ isInvolved }) => !isInvolved);
     // The processes of the violation come first, so that the proof is visible without scrolling.
@@ -128,8 +132,8 @@ export class HistoryView {
       ...gridLines(shownTicks, height),
       ...this.#drawOmissions(axis, height),
       ...processLabels(processes),
-      ...[...others, ...involved].map((each) =>
-        this.#drawBar(each, processes.indexOf(each.process), axis, involved),
+      ...[...others, ...involved].map((operation) =>
+        this.#drawBar(operation, processes.indexOf(operation.process), axis, involved),
       ),
     );
     removeCoveredLabels(picture);
@@ -140,7 +144,7 @@ export class HistoryView {
       faultBand(faults, axis, width),
     );
     this.#frame.replaceChildren(header, picture);
-    markSelected(this.#frame, this.#selected);
+    markSelected(this.#frame, this.#selectedOperation);
   }
 
   /** Marks the periods for which the page has only the operations of the violation. */
@@ -166,12 +170,12 @@ export class HistoryView {
     operation: HistoryOperation,
     row: number,
     axis: TimeAxis,
-    involved: readonly HistoryOperation[],
+    involvedOperations: readonly HistoryOperation[],
   ): SVGElement {
     const { id, process, outcome, isInvolved } = operation;
     const left = axis.x(operation.from);
     const right = Math.max(left + (isInvolved ? MIN_INVOLVED_WIDTH : 2), axis.x(operation.until ?? Infinity));
-    const siblings = involved.filter((other) => other.process === process);
+    const siblings = involvedOperations.filter((other) => other.process === process);
     const previous = siblings.findLast((other) => other.id < id);
     const next = siblings.find((other) => other.id > id);
     // Two operations of one process share the space between them.

@@ -28,7 +28,7 @@ export interface ChartOptions {
   /** The number of points that can be selected. Defaults to all. */
   readonly selectable?: number;
   readonly describe: (index: number) => string;
-  readonly shaded?: readonly Interval[];
+  readonly shadedIntervals?: readonly Interval[];
   /** The name of the shading's colour. Defaults to that of faults. */
   readonly shadeColour?: string;
   /** Draws labels above the chart. */
@@ -61,7 +61,9 @@ export function lineChart(id: string, options: ChartOptions): void {
   let selected: number | undefined;
   const size = () => ({ width: Math.max(240, frame.clientWidth), height: HEIGHT });
   const hooks: uPlot.Hooks.Arrays = {
-    drawClear: [(plot) => shadeIntervals(plot, options.shaded ?? [], options.shadeColour ?? 'shade')],
+    drawClear: [
+      (plot) => shadeIntervals(plot, options.shadedIntervals ?? [], options.shadeColour ?? 'shade'),
+    ],
     draw: [(plot) => options.band && band.replaceChildren(options.band(axisOf(plot), plot.width))],
     setCursor: [
       ({ cursor: { left = -1, idx } }) => {

@@ -15,7 +15,7 @@ export interface Selection {
   readonly until: number | null;
 }
 
-export type OnSelect = (selection: Selection) => void;
+export type SelectionListener = (selection: Selection) => void;
 
 interface Row {
   readonly time: number;

@@ -6,7 +6,7 @@ import type { RunData, ScriptData } from './data.ts';
 import { queryAll, byId } from './dom.ts';
 import { filterResults } from './filter.ts';
 import { HistoryView } from './history-view.ts';
-import { LogView, type OnSelect } from './log-view.ts';
+import { LogView, type SelectionListener } from './log-view.ts';
 
 /** How long a button confirms that it has copied, in ms. */
 const CONFIRMATION_MS = 1500;
@@ -17,7 +17,7 @@ function showRun(run: RunData): void {
     ({ id }) => id === history?.focus,
   );
   const logView = logs && new LogView(logs, faults, focus && selectionOf(focus));
-  const onSelect: OnSelect = (selection) => logView?.select(selection);
+  const onSelect: SelectionListener = (selection) => logView?.select(selection);
   if (counterexample !== null) new CounterexampleView(counterexample, faults, onSelect).show();
   if (history !== null) new HistoryView(run, history, onSelect).show();
   performanceCharts(run, onSelect);

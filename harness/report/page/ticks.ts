@@ -9,9 +9,9 @@ export function ticks(from: number, until: number, limit: number): number[] {
 }
 
 function tickStep(span: number, limit: number): number {
-  const least = Math.max(span, 1e-9) / Math.max(1, Math.floor(limit));
-  const power = 10 ** Math.floor(Math.log10(least));
-  return [1, 2, 5, 10].map((factor) => factor * power).find((step) => step >= least * (1 - 1e-9))!;
+  const minStep = Math.max(span, 1e-9) / Math.max(1, Math.floor(limit));
+  const power = 10 ** Math.floor(Math.log10(minStep));
+  return [1, 2, 5, 10].map((factor) => factor * power).find((step) => step >= minStep * (1 - 1e-9))!;
 }
 
 /** Formats a tick, given in ms, as seconds without trailing zeros. */

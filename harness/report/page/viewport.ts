@@ -2,7 +2,7 @@
 import type { Interval } from './data.ts';
 
 /** The free space on each side of a fitted interval, as a fraction of its length. */
-const MARGIN = 0.12;
+const MARGIN_FRACTION = 0.12;
 /** The distance in px that the pointer must move before a click becomes a drag. */
 const DRAG_THRESHOLD = 4;
 
@@ -38,7 +38,7 @@ export class Viewport implements Interval {
   }
 
   #withMargin({ from, until }: Interval): Interval {
-    const margin = Math.max((until - from) * MARGIN, (this.#minSpan - (until - from)) / 2);
+    const margin = Math.max((until - from) * MARGIN_FRACTION, (this.#minSpan - (until - from)) / 2);
     return { from: from - margin, until: until + margin };
   }
 

@@ -10,8 +10,8 @@ test('the counterexample shows only a few of many similar operations', async () 
   const lines = [...Array.from({ length: 20 }, () => ['0 inc', '0 ok']).flat(), '1 read', '1 ok 19'];
   for (const op of historyOf(lines)) checker.push(op);
   const details = (await checker.finish()).details as unknown as LinearizableDetails;
-  const shown = counterexampleLines(details.keys[0]!, 'counter').map(stripVTControlCharacters);
-  expect(shown[0]).toMatch(/^21 of the 21 operations are enough/);
-  expect(shown.filter((line) => line.includes('inc → ok'))).toHaveLength(3);
-  expect(shown.join('\n')).toContain('17 more like these');
+  const shownLines = counterexampleLines(details.keys[0]!, 'counter').map(stripVTControlCharacters);
+  expect(shownLines[0]).toMatch(/^21 of the 21 operations are enough/);
+  expect(shownLines.filter((line) => line.includes('inc → ok'))).toHaveLength(3);
+  expect(shownLines.join('\n')).toContain('17 more like these');
 });

@@ -48,13 +48,13 @@ export function counterexampleLines(
   { columns, rows } = UNLIMITED_SIZE,
 ): readonly string[] {
   if (counterexample == null) return ['there was not enough time to build a counterexample'];
-  const kept = counterexample.operations;
-  const needed = kept.filter(isNeeded).length;
-  const sorted = [...kept].sort((a, b) => a.invoke - b.invoke);
-  const distinct = collapseIdentical(sorted);
-  const shown = distinct.slice(-MAX_OPERATIONS);
-  const alike = sorted.length - distinct.length;
-  const enough = needed === 1 ? 'is enough to show it' : 'are enough to show it';
+  const keptOperations = counterexample.operations;
+  const needed = keptOperations.filter(isNeeded).length;
+  const sorted = [...keptOperations].sort((a, b) => a.invoke - b.invoke);
+  const distinct = collapseIdenticalOperations(sorted);
+  const shownOperations = distinct.slice(-MAX_OPERATIONS);
+  const collapsedCount = sorted.length - distinct.length;
+  const sufficiencyText = needed === 1 ? 'is enough to show it' : 'are enough to show it';
   const size = !counterexample.minimal
     ? ', possibly not minimal'
     : needed === 1
@@ -62,16 +62,22 @@ export function counterexampleLines(
       : ', none of which can be left out';
   return [
     ...wrapText(
-      needed === kept.length
-        ? `${count(needed)} of the ${count(operations)} operations${keyPhrase(key, kept, model)} ${enough}${size}:`
-        : `${count(kept.length)} of the ${count(operations)} operations${keyPhrase(key, kept, model)} are enough to show it; the proof needs ${count(needed)}, and the rest give context:`,
+      needed === keptOperations.length
+        ? `${count(needed)} of the ${count(operations)} operations${keyPhrase(key, keptOperations, model)} ${sufficiencyText}${size}:`
+        : `${count(keptOperations.length)} of the ${count(operations)} operations${keyPhrase(key, keptOperations, model)} are enough to show it; the proof needs ${count(needed)}, and the rest give context:`,
       columns,
     ),
-    ...(distinct.length > shown.length
-      ? [chalk.dim(`  … ${count(distinct.length - shown.length)} earlier ones, in the verdict's JSON`)]
+    ...(distinct.length > shownOperations.length
+      ? [
+          chalk.dim(
+            `  … ${count(distinct.length - shownOperations.length)} earlier ones, in the verdict's JSON`,
+          ),
+        ]
       : []),
-    ...operationTable(shown, counterexample.blocked, columns),
-    ...(alike > 0 ? [chalk.dim(`  … and ${count(alike)} more like these, in the verdict's JSON`)] : []),
+    ...operationTable(shownOperations, counterexample.blocked, columns),
+    ...(collapsedCount > 0
+      ? [chalk.dim(`  … and ${count(collapsedCount)} more like these, in the verdict's JSON`)]
+      : []),
     // Omit the list of states on a small screen, where it would push the verdict out of view.
     ...(needed > 1 && rows >= ROWS_FOR_STATES
       ? stateLines(counterexample, Object.hasOwn(OBJECT_NOUNS, model) ? OBJECT_NOUNS[model]! : 'object')
@@ -80,33 +86,33 @@ export function counterexampleLines(
 }
 
 /** Shortens long series of identical operations to the first few and the last, preserving order. */
-function collapseIdentical(operations: readonly OperationDetails[]): readonly OperationDetails[] {
+function collapseIdenticalOperations(operations: readonly OperationDetails[]): readonly OperationDetails[] {
   const groups = new Map<string, OperationDetails[]>();
   for (const operation of operations) {
-    const said = `${operation.description} ${isNeeded(operation)}`;
-    const group = groups.get(said);
-    if (group === undefined) groups.set(said, [operation]);
+    const groupKey = `${operation.description} ${isNeeded(operation)}`;
+    const group = groups.get(groupKey);
+    if (group === undefined) groups.set(groupKey, [operation]);
     else group.push(operation);
   }
-  const shown = new Set(
+  const shownOperations = new Set(
     [...groups.values()].flatMap((group) =>
       group.length > MAX_IDENTICAL_OPERATIONS + 2
         ? [...group.slice(0, MAX_IDENTICAL_OPERATIONS), group.at(-1)!]
         : group,
     ),
   );
-  return operations.filter((operation) => shown.has(operation));
+  return operations.filter((operation) => shownOperations.has(operation));
 }
 
 /** Returns a phrase such as ` of key "x"`. For sets and unique IDs, names the element or ID instead. */
-function keyPhrase(key: string, kept: readonly OperationDetails[], model: string): string {
+function keyPhrase(key: string, keptOperations: readonly OperationDetails[], model: string): string {
   if (key === '') return '';
-  const own = kept[0]?.key ?? '';
-  const [what, name] =
-    own !== key && kept[0]?.key !== undefined && Object.hasOwn(PARTITION_NOUNS, model)
-      ? [PARTITION_NOUNS[model]!, own === '' ? key : key.slice(own.length + 1)]
+  const operationKey = keptOperations[0]?.key ?? '';
+  const [noun, name] =
+    operationKey !== key && keptOperations[0]?.key !== undefined && Object.hasOwn(PARTITION_NOUNS, model)
+      ? [PARTITION_NOUNS[model]!, operationKey === '' ? key : key.slice(operationKey.length + 1)]
       : ['key', JSON.stringify(key)];
-  return ` of ${what} ${chalk.bold(printableLine(name))}`;
+  return ` of ${noun} ${chalk.bold(printableLine(name))}`;
 }
 
 /** Lists the states that the object could have had after only these operations. */

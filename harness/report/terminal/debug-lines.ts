@@ -4,10 +4,10 @@ import { printable } from '../../words/printable.ts';
 import { shellWord } from '../../words/shell-words.ts';
 
 export function debugLines(folder: string): readonly string[] {
-  const here = printable(shellWord(relative(process.cwd(), folder) || '.'));
+  const displayPath = printable(shellWord(relative(process.cwd(), folder) || '.'));
   return [
-    `to explain:    faultline why ${here}`,
-    `timeline:      faultline trace ${here}`,
-    `to debug:      faultline debug ${here}`,
+    `to explain:    faultline why ${displayPath}`,
+    `timeline:      faultline trace ${displayPath}`,
+    `to debug:      faultline debug ${displayPath}`,
   ];
 }

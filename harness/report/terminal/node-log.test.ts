@@ -16,8 +16,8 @@ afterEach(() => rmSync(folder, { recursive: true }));
 const START_TIME = '2026-01-02T03:04:05.000Z';
 
 function verdictForNode(node: string | null): RunVerdict {
-  const wrong = { invoke: 7, node, invoked: 1e9, completed: 1.1e9 };
-  const details = { keys: [{ counterexample: { blocked: 7, operations: [wrong] } }] };
+  const blockedOperation = { invoke: 7, node, invoked: 1e9, completed: 1.1e9 };
+  const details = { keys: [{ counterexample: { blocked: 7, operations: [blockedOperation] } }] };
   const checks = [{ checker: 'linearizable', verdict: 'invalid', summary: '', details }];
   return { host: 'stdio', started: START_TIME, checks } as unknown as RunVerdict;
 }

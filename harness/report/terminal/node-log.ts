@@ -10,20 +10,20 @@ import { logsAround } from '../node-logs.ts';
 
 const MAX_LINES = 4;
 /** Margin in ms around the operation, because a program's output is timestamped only when it is read. */
-const MARGIN = 50;
+const MARGIN_MS = 50;
 
 /** `folder` is the run folder. Returns no lines if the node logged nothing at that time. */
 export function nodeLogLines(run: RunVerdict, folder: string): readonly string[] {
-  const wrong = findBlockedOperation(run.checks as readonly CheckResult[]);
-  if (wrong?.node == null || wrong.completed === null) return [];
+  const blockedOperation = findBlockedOperation(run.checks as readonly CheckResult[]);
+  if (blockedOperation?.node == null || blockedOperation.completed === null) return [];
   const epoch = logEpochOf(folder, run);
-  const [from, until] = [wrong.invoked / 1e6, wrong.completed / 1e6];
-  const logs = logsAround(join(folder, 'nodes'), from - MARGIN, until + MARGIN, epoch);
-  const lines = Object.hasOwn(logs, wrong.node) ? logs[wrong.node]! : [];
+  const [from, until] = [blockedOperation.invoked / 1e6, blockedOperation.completed / 1e6];
+  const logs = logsAround(join(folder, 'nodes'), from - MARGIN_MS, until + MARGIN_MS, epoch);
+  const lines = Object.hasOwn(logs, blockedOperation.node) ? logs[blockedOperation.node]! : [];
   if (lines.length === 0) return [];
   return [
     '',
-    `Log of ${printableLine(wrong.node)} around that time:`,
+    `Log of ${printableLine(blockedOperation.node)} around that time:`,
     ...[...lines]
       .sort((a, b) => Math.abs(a.time - until) - Math.abs(b.time - until))
       .slice(0, MAX_LINES)

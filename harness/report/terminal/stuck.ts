@@ -2,13 +2,13 @@
 import type { RecoveryDetails } from '../../../checkers/run/recovery.ts';
 import { printableLine } from '../../words/printable.ts';
 
-export function stuckLines({ stuck, unanswered }: RecoveryDetails): readonly string[] {
+export function stuckSystemLines({ stuck, unanswered }: RecoveryDetails): readonly string[] {
   if (stuck === null) return [];
   const keys = unanswered.slice(0, 10).map((key) => JSON.stringify(key));
-  const more = unanswered.length > keys.length ? ` and ${unanswered.length - keys.length} more` : '';
+  const moreSuffix = unanswered.length > keys.length ? ` and ${unanswered.length - keys.length} more` : '';
   return [
     printableLine(
-      `${keys.length === 0 ? '' : `never answered: ${keys.join(', ')}${more}; `}last status of the nodes:`,
+      `${keys.length === 0 ? '' : `never answered: ${keys.join(', ')}${moreSuffix}; `}last status of the nodes:`,
     ),
     ...Object.entries(stuck.nodes).map(([node, status]) => printableLine(`  ${node}  ${statusText(status)}`)),
   ];

@@ -19,9 +19,13 @@ export function transactionLines(
       `${chalk.bold(printable(headingOf(proof)))} ${chalk.dim(`rules out ${level}${similarCountSuffix(more)}`)}`,
       ...transactions.flatMap((row, at) => {
         const { process, steps } = row;
-        const who = `  T${at + 1}  process ${String(process).padEnd(width)}  `;
+        const prefix = `  T${at + 1}  process ${String(process).padEnd(width)}  `;
         const ops = printable(describeOrigin(row));
-        return wrapText(`${who}${printable(steps)}  ${chalk.dim(ops)}`, columns, ' '.repeat(who.length));
+        return wrapText(
+          `${prefix}${printable(steps)}  ${chalk.dim(ops)}`,
+          columns,
+          ' '.repeat(prefix.length),
+        );
       }),
       ...sentences.flatMap((sentence) => wrapText(`  ${printable(sentence)}`, columns, '    ')),
       ...cycleDrawing({ circle }).map((line) => `    ${printable(line)}`),

@@ -18,7 +18,7 @@ beforeAll(() => {
 afterAll(() => rmSync(folder, { recursive: true }));
 
 async function verdictOf(name: string, last: string): Promise<RunVerdict> {
-  const run = { plan: 'stale', seed: 7, started: '2026-01-31T23:59:00.000Z', history: staleRead(last) };
+  const run = { plan: 'stale', seed: 7, startedAt: '2026-01-31T23:59:00.000Z', history: staleRead(last) };
   const read = readVerdict(join(await writeRun(folder, name, run), 'verdict.json'));
   if (!('verdict' in read)) throw new Error(JSON.stringify(read));
   const reproduce = [
@@ -30,11 +30,11 @@ async function verdictOf(name: string, last: string): Promise<RunVerdict> {
 
 /** Returns what a terminal shows after wrapping and scrolling these lines. The cursor stays in the last row. */
 function screenOf(lines: readonly string[], columns: number, rows: number): readonly string[] {
-  const shown = lines.flatMap((line) => {
+  const shownLines = lines.flatMap((line) => {
     const text = stripVTControlCharacters(line);
     return text === '' ? [''] : text.match(new RegExp(`.{1,${columns}}`, 'gu'))!;
   });
-  return shown.slice(1 - rows);
+  return shownLines.slice(1 - rows);
 }
 
 test('a passing run prints a few lines, and verbose output adds the tables and further commands', async () => {

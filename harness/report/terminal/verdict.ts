@@ -22,7 +22,7 @@ import { shellWord } from '../../words/shell-words.ts';
 import { repeatsProof } from '../proofs.ts';
 import { isMeasurement } from '../measurement.ts';
 import { relevantOps } from '../relevant-ops.ts';
-import { stuckLines } from './stuck.ts';
+import { stuckSystemLines } from './stuck.ts';
 import { transactionLines } from './transactions.ts';
 import { count, elidedSummary, plural } from '../../words/text.ts';
 
@@ -111,15 +111,15 @@ function commandLines(commands: readonly string[]): readonly string[] {
 
 /** Returns the verdict line, all warnings, the checks that did not pass and the proof of a violation. */
 function findingLines(run: RunVerdict, folder: string, room: TerminalSize): readonly string[] {
-  const said = VERDICT_COLOURS[run.verdict](chalk.bold(run.verdict.toUpperCase()));
+  const verdictText = VERDICT_COLOURS[run.verdict](chalk.bold(run.verdict.toUpperCase()));
   // A node that died usually explains the other findings, so it comes first.
-  const against = (run.checks as readonly CheckResult[])
+  const failedChecks = (run.checks as readonly CheckResult[])
     .filter(({ verdict }) => verdict !== 'valid')
     .sort((a, b) => Number(b.checker === 'nodes') - Number(a.checker === 'nodes'));
   return [
-    `${said}, ${expectationText(run)} · ${count(run.ops)} operations${lowRateWarning(run)}${run.interrupted ? chalk.yellow(' · interrupted') : ''}`,
+    `${verdictText}, ${expectationText(run)} · ${count(run.ops)} operations${lowRateWarning(run)}${run.interrupted ? chalk.yellow(' · interrupted') : ''}`,
     ...warningLines(run.checks as readonly CheckResult[], room),
-    ...checkLines(run.verdict, against, run.explanation ?? undefined, room),
+    ...checkLines(run.verdict, failedChecks, run.explanation ?? undefined, room),
     ...nodeLogLines(run, folder),
     ...dumpLines(folder),
     ...signatureLines(run, room),
@@ -174,8 +174,8 @@ function messagesLine({ verdict, checks }: RunVerdict, path: string): readonly s
   const [telling] = verdict === 'invalid' ? relevantOps(checks) : [];
   const folder = new RunFolder(path);
   if (telling === undefined || !existsSync(folder.messages)) return [];
-  const here = shellWord(relative(process.cwd(), path) || '.');
-  return [`messages:      ${printable(`faultline inspect ${here} --messages ${telling}`)}`];
+  const displayPath = shellWord(relative(process.cwd(), path) || '.');
+  return [`messages:      ${printable(`faultline inspect ${displayPath} --messages ${telling}`)}`];
 }
 
 /** Returns a warning if clients fell well short of the requested rate, and '' otherwise. */
@@ -211,7 +211,7 @@ export function checkLines(
   const recovery = checks.find(({ checker, verdict }) => checker === 'recovery' && verdict === 'invalid');
   // The `recovery` checker always returns `RecoveryDetails`.
   if (recovery?.details != null) {
-    lines.push('', ...stuckLines(recovery.details as unknown as RecoveryDetails));
+    lines.push('', ...stuckSystemLines(recovery.details as unknown as RecoveryDetails));
   }
   const proof = proofLines(checks, room);
   return proof.length === 0 ? lines : [...lines, '', ...proof];

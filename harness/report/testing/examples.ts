@@ -51,7 +51,7 @@ export function runExample(text: string): RunPage {
     checks: [{ checker: text, verdict: 'invalid', summary: text, warnings: [text] }],
     commands: [{ purpose: text, line: text }],
     stacks: [text],
-    why: whyExample(text),
+    whyReport: whyExample(text),
     counterexample: {
       ...{ key: text, of: 10, minimal: true, blocked: 198 },
       operations: [

@@ -2,7 +2,7 @@
 import type { Plan } from '../../plan/index.ts';
 import { isExplicit, explicitPlan } from '../explicit.ts';
 import type { Pass } from '../failing.ts';
-import { minimizeItems, firstStillFailing } from './fewer.ts';
+import { minimizeItems, firstFailingCandidate } from './fewer.ts';
 
 /** Divisors of the plan's duration to try, shortest run first. */
 const DURATION_DIVISORS = [16, 8, 4];
@@ -76,8 +76,8 @@ export const lowerLoad: Pass = {
         const { plan } = best;
         const half = Math.floor(plan.workload[field] / 2);
         if (half < 1 || !Number.isFinite(half)) break;
-        const less = { ...plan, workload: { ...plan.workload, [field]: half } };
-        const next = await firstStillFailing(best, plansForSeeds(less, SEEDS_PER_LOAD), attempt);
+        const halvedPlan = { ...plan, workload: { ...plan.workload, [field]: half } };
+        const next = await firstFailingCandidate(best, plansForSeeds(halvedPlan, SEEDS_PER_LOAD), attempt);
         if (next === undefined) break;
         best = next;
       }

@@ -3,7 +3,7 @@ import type { Link } from '../../../nemesis/host.ts';
 import { nodeNames, pairedLinks, type Plan } from '../../plan/index.ts';
 import { rotateNodes, withEffect, withSchedule, type Fault } from '../change.ts';
 import type { FailingRun, Pass } from '../failing.ts';
-import { minimizeItems, firstStillFailing } from './fewer.ts';
+import { minimizeItems, firstFailingCandidate } from './fewer.ts';
 
 /** Duration in ms below which shortening a fault does not help the reader. */
 const MIN_DURATION_MS = 10;
@@ -26,7 +26,7 @@ export const singleFault: Pass = {
     if (listedFaults(plan).length < 2) return from;
     const longest = listedFaults(plan).toSorted((a, b) => b.until - b.at - (a.until - a.at));
     const candidates = longest.slice(0, MAX_FAULTS_TRIED_ALONE).map((fault) => withSchedule(plan, [fault]));
-    return (await firstStillFailing(from, candidates, attempt)) ?? from;
+    return (await firstFailingCandidate(from, candidates, attempt)) ?? from;
   },
 };
 
@@ -45,8 +45,8 @@ export const movedFault: Pass = {
     const nodes = nodeNames(plan);
     const candidates = listedFaults(plan)
       .toReversed()
-      .flatMap((fault) => nodes.map((_, by) => withSchedule(plan, [rotateNodes(fault, nodes, by)])));
-    return (await firstStillFailing(from, candidates, attempt)) ?? from;
+      .flatMap((fault) => nodes.map((_, shift) => withSchedule(plan, [rotateNodes(fault, nodes, shift)])));
+    return (await firstFailingCandidate(from, candidates, attempt)) ?? from;
   },
 };
 
@@ -64,7 +64,7 @@ export const shorterFaults: Pass = {
         const candidates = lengths.map((ms) =>
           withFaultAt(best.plan, index, { ...fault, until: fault.at + Math.ceil(ms) }),
         );
-        const shorter = await firstStillFailing(best, candidates, attempt);
+        const shorter = await firstFailingCandidate(best, candidates, attempt);
         if (shorter === undefined) return best;
         best = shorter;
       }
@@ -93,7 +93,7 @@ export const simplerFaults: Pass = {
         best,
         pairedLinks(effect.links),
         attempt,
-        (plan, kept) => put(plan, kept.flat()),
+        (plan, keptItems) => put(plan, keptItems.flat()),
         AT_LEAST_ONE_TARGET,
       );
       const left = listedFaults(pairs.plan)[index]!.effect;

@@ -11,13 +11,13 @@ export async function minimizeItems<T>(
   from: FailingRun,
   items: readonly T[],
   attempt: Attempt,
-  put: (plan: Plan, kept: readonly T[]) => Plan,
+  put: (plan: Plan, keptItems: readonly T[]) => Plan,
   { atLeast = 0, isCoarse = false } = {},
 ): Promise<FailingRun> {
   let best = from;
-  const fails = async (kept: readonly T[]): Promise<boolean> => {
-    if (kept.length < atLeast) return false;
-    const failing = await attempt(put(best.plan, kept));
+  const fails = async (keptItems: readonly T[]): Promise<boolean> => {
+    if (keptItems.length < atLeast) return false;
+    const failing = await attempt(put(best.plan, keptItems));
     if (failing !== undefined) best = failing;
     return failing !== undefined;
   };
@@ -26,7 +26,7 @@ export async function minimizeItems<T>(
 }
 
 /** Returns the first candidate that still fails. */
-export async function firstStillFailing(
+export async function firstFailingCandidate(
   from: FailingRun,
   candidates: Iterable<Plan>,
   attempt: Attempt,

@@ -2,23 +2,25 @@
 import { nodeNames } from '../../plan/index.ts';
 import { withoutNodes } from '../change.ts';
 import type { FailingRun, Pass } from '../failing.ts';
-import { firstStillFailing } from './fewer.ts';
+import { firstFailingCandidate } from './fewer.ts';
 
-/** Returns the pass that removes nodes. `least` is the system's minimum number of nodes. */
-export const fewerNodes = (least: number): Pass => ({
+/** Returns the pass that removes nodes. `minNodes` is the system's minimum number of nodes. */
+export const fewerNodes = (minNodes: number): Pass => ({
   name: 'fewer nodes',
   async shrink(from, attempt) {
     for (let best: FailingRun = from; ;) {
       const { nodes } = best.plan.system;
       const all = nodeNames(best.plan).toReversed();
-      const gone = [
-        ...(nodes - 2 >= least ? all.flatMap((one, i) => all.slice(i + 1).map((other) => [one, other])) : []),
-        ...(nodes - 1 >= least ? all.map((one) => [one]) : []),
+      const removalCandidates = [
+        ...(nodes - 2 >= minNodes
+          ? all.flatMap((one, i) => all.slice(i + 1).map((other) => [one, other]))
+          : []),
+        ...(nodes - 1 >= minNodes ? all.map((one) => [one]) : []),
       ];
       const { plan } = best;
-      const next = await firstStillFailing(
+      const next = await firstFailingCandidate(
         best,
-        gone.map((names) => withoutNodes(plan, names)),
+        removalCandidates.map((names) => withoutNodes(plan, names)),
         attempt,
       );
       if (next === undefined) return best;

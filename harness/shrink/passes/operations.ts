@@ -5,7 +5,7 @@ import type { Plan, PlanOperation } from '../../plan/index.ts';
 import { proofsIn } from '../../report/proofs.ts';
 import { renumberClientsAndKeys, withOperations, withSchedule } from '../change.ts';
 import { toPlanTime, type FailingRun, type Pass } from '../failing.ts';
-import { minimizeItems, firstStillFailing } from './fewer.ts';
+import { minimizeItems, firstFailingCandidate } from './fewer.ts';
 
 const listedOperations = ({ workload }: Plan): readonly PlanOperation[] => workload.operations ?? [];
 
@@ -41,7 +41,7 @@ export const onlyCounterexample: Pass = {
         listedOperations(plan).filter(({ key }) => keys.has(key)),
       ),
     ].filter((candidate) => listedOperations(candidate).length > 0 && !isSamePlan(candidate, plan));
-    return (await firstStillFailing(from, candidates, attempt)) ?? from;
+    return (await firstFailingCandidate(from, candidates, attempt)) ?? from;
   },
 };
 
@@ -57,7 +57,7 @@ export const everySecondOperation: Pass = {
       const { plan } = best;
       if (listedOperations(plan).length < 4) return best;
       const halves = [0, 1].map((rest) => listedOperations(plan).filter((_, index) => index % 2 === rest));
-      const next = await firstStillFailing(
+      const next = await firstFailingCandidate(
         best,
         halves.map((half) => withOperations(plan, half)),
         attempt,
@@ -88,7 +88,7 @@ export const thinAroundCounterexample: Pass = {
             listedOperations(plan).filter((operation) => !removed.has(operation)),
           ),
         );
-      const next = await firstStillFailing(best, candidates, attempt);
+      const next = await firstFailingCandidate(best, candidates, attempt);
       if (next === undefined) return best;
       best = next;
     }
@@ -102,10 +102,10 @@ export const fewerClients: Pass = {
       from,
       unique(listedOperations(from.plan).map(({ client }) => client)),
       attempt,
-      (plan, kept) =>
+      (plan, keptClients) =>
         withOperations(
           plan,
-          listedOperations(plan).filter(({ client }) => kept.includes(client)),
+          listedOperations(plan).filter(({ client }) => keptClients.includes(client)),
         ),
       { isCoarse: hasManyOperations(from.plan) },
     ),
@@ -118,10 +118,10 @@ export const fewerKeys: Pass = {
       from,
       unique(listedOperations(from.plan).map(({ key }) => key)),
       attempt,
-      (plan, kept) =>
+      (plan, keptKeys) =>
         withOperations(
           plan,
-          listedOperations(plan).filter(({ key }) => kept.includes(key)),
+          listedOperations(plan).filter(({ key }) => keptKeys.includes(key)),
         ),
       { isCoarse: hasManyOperations(from.plan) },
     ),
@@ -142,13 +142,13 @@ export const mergedClients: Pass = {
       const others = unique(listedOperations(best.plan).map((operation) => operation.client)).filter(
         (other) => other < client,
       );
-      const into = others.map((other) =>
+      const mergedPlans = others.map((other) =>
         withOperations(
           best.plan,
           listedOperations(best.plan).map((op) => (op.client === client ? { ...op, client: other } : op)),
         ),
       );
-      best = (await firstStillFailing(best, into, attempt)) ?? best;
+      best = (await firstFailingCandidate(best, mergedPlans, attempt)) ?? best;
     }
     return best;
   },
@@ -185,7 +185,7 @@ export const removeUnusedIds: Pass = {
         workload.keys <= keys &&
         (workload.clients < clients || workload.keys < keys),
     );
-    return (await firstStillFailing(from, candidates, attempt)) ?? from;
+    return (await firstFailingCandidate(from, candidates, attempt)) ?? from;
   },
 };
 
@@ -200,9 +200,9 @@ function violationTimeOf(failing: FailingRun): number | undefined {
 
 /** Returns the listed operations of the first counterexample, or the operation that added a lost element. */
 function counterexampleOperations({ plan, run }: FailingRun): readonly PlanOperation[] {
-  const everywhere = run.checks.find(({ checker }) => checker === 'everywhere')?.details;
+  const convergence = run.checks.find(({ checker }) => checker === 'everywhere')?.details;
   // The cast is safe: `details` has the type that the checker documents for its result.
-  const lost = (everywhere as unknown as ConvergenceDetails | null | undefined)?.lost.first[0];
+  const lost = (convergence as unknown as ConvergenceDetails | null | undefined)?.lost.first[0];
   if (lost !== undefined)
     return listedOperations(plan).filter(
       ({ f, value }) => f === 'add' && JSON.stringify(value) === JSON.stringify(lost.element),

@@ -47,9 +47,9 @@ const plan = planOf({
 
 /** Returns the plan that a pass produces. Asserts that every candidate can be saved and loaded as a plan. */
 async function applyPass(pass: Pass, from: Plan, fails: (plan: Plan) => boolean): Promise<Plan> {
-  const { attempt, tried } = recordingAttempt(fails);
+  const { attempt, triedPlans } = recordingAttempt(fails);
   const result = await pass.shrink(failingRun(from), attempt);
-  for (const candidate of tried) {
+  for (const candidate of triedPlans) {
     const resolved = resolvePlan(stringifyPlan({ ...candidate, host: 'process' }), 'p.yaml', {}, catalogue);
     expect('problems' in resolved ? resolved.problems : []).toEqual([]);
   }
@@ -58,8 +58,10 @@ async function applyPass(pass: Pass, from: Plan, fails: (plan: Plan) => boolean)
 }
 
 const operationsOf = ({ workload }: Plan) => workload.operations ?? [];
-const clientsOf = (of: Plan): number[] => [...new Set(operationsOf(of).map(({ client }) => client))];
-const keysOf = (of: Plan): unknown[] => [...new Set(operationsOf(of).map(({ key }) => key))];
+const clientsOf = (basePlan: Plan): number[] => [
+  ...new Set(operationsOf(basePlan).map(({ client }) => client)),
+];
+const keysOf = (basePlan: Plan): unknown[] => [...new Set(operationsOf(basePlan).map(({ key }) => key))];
 const faultsOf = ({ schedule }: Plan): readonly Fault[] => schedule ?? [];
 
 test.each([
@@ -89,17 +91,17 @@ test.each([
 });
 
 test('shrinking keeps a partition in stall mode only if the failure needs that mode', async () => {
-  const stalls = (of: Plan): boolean =>
-    faultsOf(of).some(({ effect }) => effect.fault === 'partition' && effect.mode === 'stall');
+  const stalls = (basePlan: Plan): boolean =>
+    faultsOf(basePlan).some(({ effect }) => effect.fault === 'partition' && effect.mode === 'stall');
   const needed = await reliableMessages.shrink(failingRun(plan), recordingAttempt(stalls).attempt);
   const unneeded = await reliableMessages.shrink(failingRun(plan), recordingAttempt(() => true).attempt);
   expect([stalls(needed.plan), stalls(unneeded.plan)]).toEqual([true, false]);
 });
 
 test('shrinking first tries to keep only the longest fault', async () => {
-  const { attempt, tried } = recordingAttempt(() => true);
+  const { attempt, triedPlans } = recordingAttempt(() => true);
   await singleFault.shrink(failingRun(plan), attempt);
-  expect(tried.map(faultsOf)).toEqual([[faultsOf(plan)[1]]]);
+  expect(triedPlans.map(faultsOf)).toEqual([[faultsOf(plan)[1]]]);
 });
 
 test('shrinking removes a fault that only changed the leader, by aiming the other fault at the original leader', async () => {
@@ -107,9 +109,9 @@ test('shrinking removes a fault that only changed the leader, by aiming the othe
     pauseFault(600, 900, 'n1'),
     partitionBetween(1000, 2000, 'n2-n3', 'n2-n4'),
   ]);
-  const cutsLeader = (of: Plan): boolean => {
-    const leader = faultsOf(of).some(({ effect }) => effect.fault === 'pause') ? 'n2' : 'n1';
-    return faultsOf(of).some(
+  const cutsLeader = (basePlan: Plan): boolean => {
+    const leader = faultsOf(basePlan).some(({ effect }) => effect.fault === 'pause') ? 'n2' : 'n1';
+    return faultsOf(basePlan).some(
       ({ effect }) => 'links' in effect && effect.links.filter((link) => link.from === leader).length === 2,
     );
   };
@@ -126,9 +128,9 @@ describe('operations', () => {
     const details = { keys: [{ key: proving.key!, verdict: 'invalid', counterexample }] };
     const { run } = failingRun(plan);
     const from = { plan, run: { ...run, checks: [{ ...run.checks[0]!, details }] } };
-    const { attempt, tried } = recordingAttempt(() => true);
+    const { attempt, triedPlans } = recordingAttempt(() => true);
     await thinAroundCounterexample.shrink(from, attempt);
-    expect(operationsOf(tried[0]!)).toEqual([0, 5, 9, 17].map((index) => operationsOf(plan)[index]));
+    expect(operationsOf(triedPlans[0]!)).toEqual([0, 5, 9, 17].map((index) => operationsOf(plan)[index]));
   });
   test('shrinking removes the operations of unneeded clients', async () => {
     const left = await applyPass(fewerClients, plan, (p) =>
@@ -158,15 +160,15 @@ describe('operations', () => {
     ).toHaveLength(5);
   });
   test('shrinking removes clients and keys that no operation uses', async () => {
-    const few = {
+    const smallPlan = {
       ...plan,
       workload: { ...plan.workload, operations: [listedOperation(0, 3, 'k2'), listedOperation(1, 7, 'k9')] },
     };
-    const left = await applyPass(removeUnusedIds, few, () => true);
+    const left = await applyPass(removeUnusedIds, smallPlan, () => true);
     expect(left.workload).toMatchObject({ clients: 2, keys: 2 });
     expect(operationsOf(left)).toEqual([listedOperation(0, 0, 'k1'), listedOperation(1, 1, 'k2')]);
     // If the failure needs all ten clients, only the keys are reduced.
-    const keysOnly = await applyPass(removeUnusedIds, few, (p) => p.workload.clients === 10);
+    const keysOnly = await applyPass(removeUnusedIds, smallPlan, (p) => p.workload.clients === 10);
     expect(keysOnly.workload).toMatchObject({ clients: 10, keys: 2 });
   });
 });
@@ -241,15 +243,15 @@ describe('nodes', () => {
 
 describe('times', () => {
   test('shrinking closes idle gaps, and keeps the part of a gap that the failure needs', async () => {
-    const apart = (p: Plan): boolean => {
+    const areFarApart = (p: Plan): boolean => {
       const [first, second] = operationsOf(p).map(({ at }) => at);
       return second! - first! >= 100;
     };
-    const two = planOf({
+    const twoOperationPlan = planOf({
       operations: [listedOperation(5000, 0, 'k1'), listedOperation(9000, 0, 'k1')],
       schedule: [],
     });
-    const left = await applyPass(closeGaps(), two, apart);
+    const left = await applyPass(closeGaps(), twoOperationPlan, areFarApart);
     const [first, second] = operationsOf(left).map(({ at }) => at);
     expect(first).toBe(0);
     expect(second).toBeGreaterThanOrEqual(100);
@@ -271,11 +273,11 @@ describe('times', () => {
   test('shrinking never makes a time negative, whatever its precision', async () => {
     // Generated operations have times with repeating decimals, such as a third of a millisecond.
     for (const rate of [3, 7, 382.3, 91.7]) {
-      const drawn = planOf({
+      const drawnPlan = planOf({
         operations: [5, 6, 9].map((nth) => listedOperation((nth * 1000) / rate, 0, 'k1')),
         schedule: [],
       });
-      const closed = await applyPass(closeGaps(), { ...drawn, time: 60_000 }, () => true);
+      const closed = await applyPass(closeGaps(), { ...drawnPlan, time: 60_000 }, () => true);
       expect(eventTimesOf(closed)[0]).toBe(0);
       expect(eventTimesOf(await applyPass(roundTimes, closed, () => true))).toEqual([0]);
     }
@@ -293,13 +295,13 @@ describe('times', () => {
     expect((await applyPass(shorterRun, plan, (p) => p.time >= 5000)).time).toBe(5000);
   });
   test('shrinking rounds times if the plan still fails', async () => {
-    const odd = planOf({
+    const unroundedPlan = planOf({
       operations: [listedOperation(123.456, 0, 'k1'), listedOperation(987.654321, 0, 'k1')],
       schedule: [],
     });
-    const all = await applyPass(roundTimes, odd, () => true);
+    const all = await applyPass(roundTimes, unroundedPlan, () => true);
     expect(operationsOf(all).map(({ at }) => at)).toEqual([100, 900]);
-    const one = await applyPass(roundTimes, odd, (p) => operationsOf(p)[0]!.at > 110);
+    const one = await applyPass(roundTimes, unroundedPlan, (p) => operationsOf(p)[0]!.at > 110);
     expect(operationsOf(one).map(({ at }) => at)).toEqual([120, 900]);
   });
 });
@@ -311,10 +313,10 @@ describe('settings', () => {
     system: { ...plan.system, options: { ...plan.system.options, ...values } },
   });
   test('shrinking resets options to their defaults unless the failure needs them', async () => {
-    const odd = set({ electionTimeout: 80, snapshotEvery: 50, preVote: false });
+    const customPlan = set({ electionTimeout: 80, snapshotEvery: 50, preVote: false });
     const left = await applyPass(
       defaultOptions(options),
-      odd,
+      customPlan,
       (p) => p.system.options['snapshotEvery'] === 50,
     );
     expect(left.system.options).toEqual({ electionTimeout: 150, snapshotEvery: 50, preVote: true });
@@ -330,8 +332,8 @@ describe('settings', () => {
     expect(await applyPass(lowerCountOptions(options), usual, () => true)).toBe(usual);
   });
   test('shrinking always keeps at least one seeded bug', async () => {
-    const two = { ...plan, system: { ...plan.system, bugs: ['stale-read', 'vote-not-persisted'] } };
-    expect((await applyPass(fewerBugs, two, () => true)).system.bugs).toHaveLength(1);
+    const twoBugPlan = { ...plan, system: { ...plan.system, bugs: ['stale-read', 'vote-not-persisted'] } };
+    expect((await applyPass(fewerBugs, twoBugPlan, () => true)).system.bugs).toHaveLength(1);
     expect(await applyPass(fewerBugs, plan, () => true)).toBe(plan);
   });
   test('shrinking removes random network faults if the plan still fails', async () => {
@@ -361,7 +363,7 @@ describe('settings', () => {
 describe('generated operations and faults', () => {
   const { operations: _, ...workload } = plan.workload;
   const timing = { kind: 'always' } as const;
-  const drawn: Plan = {
+  const drawnPlan: Plan = {
     ...planOf(),
     workload: { ...workload, rate: 800, clients: 8, keys: 4 },
     nemesis: [
@@ -371,24 +373,26 @@ describe('generated operations and faults', () => {
     time: 32_000,
   };
   test('shrinking switches to a seed that fails in a sixteenth of the time', async () => {
-    const left = await applyPass(shorterRunWithOtherSeed, drawn, (p) => p.seed === 21 && p.time >= 2000);
+    const left = await applyPass(shorterRunWithOtherSeed, drawnPlan, (p) => p.seed === 21 && p.time >= 2000);
     expect([left.seed, left.time]).toEqual([21, 2000]);
   });
   test('shrinking halves the load repeatedly while the plan fails', async () => {
     const left = await applyPass(
       lowerLoad,
-      drawn,
+      drawnPlan,
       ({ workload: { rate, clients, keys } }) => rate * clients * keys >= 800,
     );
     const { rate, clients, keys } = left.workload;
     expect([rate, clients, keys]).toEqual([25, 8, 4]);
   });
   test('shrinking removes unneeded nemesis entries', async () => {
-    const left = await applyPass(fewerLanes, drawn, (p) => p.nemesis.some(({ fault }) => fault === 'crash'));
+    const left = await applyPass(fewerLanes, drawnPlan, (p) =>
+      p.nemesis.some(({ fault }) => fault === 'crash'),
+    );
     expect(left.nemesis.map(({ fault }) => fault)).toEqual(['crash']);
   });
   test('when shrinking removes nodes, a nemesis entry that targets a node is removed or renamed with it', async () => {
-    const left = await applyPass(fewerNodes(1), drawn, (p) => p.nemesis.length === 2);
+    const left = await applyPass(fewerNodes(1), drawnPlan, (p) => p.nemesis.length === 2);
     expect(left.system.nodes).toBe(1);
     expect(left.nemesis[0]).toMatchObject({ target: { node: 'n1' } });
   });

@@ -39,9 +39,9 @@ async function queuedBeforeCrash(): Promise<Plan> {
     expect: 'invalid',
     onViolation: 'stop',
   });
-  const whole = await simulate(listed(3900));
-  const ends = whole.history.filter(({ type, f }) => type === 'ok' && f === 'put').map(({ time }) => time);
-  const begin = whole.history.find(({ f }) => f === 'put')!.time;
+  const fullRun = await simulate(listed(3900));
+  const ends = fullRun.history.filter(({ type, f }) => type === 'ok' && f === 'put').map(({ time }) => time);
+  const begin = fullRun.history.find(({ f }) => f === 'put')!.time;
   return listed(2000 + Math.ceil(((ends.at(-1)! - begin) / 1e6) * 10) / 10);
 }
 
@@ -51,9 +51,9 @@ test('shrinking removes operations queued before a crash, and moves the crash ea
   expect(run.verdict).toBe('invalid');
   const { checker } = findingsOf(run)[0]!;
   const attempt: Attempt = async (candidate) => {
-    const tried = await simulate(candidate);
-    return findingsOf(tried).some((found) => found.checker === checker)
-      ? { plan: candidate, run: tried }
+    const trialRun = await simulate(candidate);
+    return findingsOf(trialRun).some((found) => found.checker === checker)
+      ? { plan: candidate, run: trialRun }
       : undefined;
   };
   const { plan: left } = await fewerQueuedOperations.shrink({ plan, run }, attempt);

@@ -14,17 +14,17 @@ export const fewerQueuedOperations: Pass = {
     const { plan } = from;
     const first = plan.schedule?.[0]?.at;
     if (first === undefined || plan.workload.operations === undefined) return from;
-    const took = durationsBefore(first, from);
-    if (took.size === 0) return from;
-    return minimizeItems(from, plan.workload.operations, attempt, ({ seeds }, kept) => {
-      const left = new Set(kept);
+    const durations = durationsBefore(first, from);
+    if (durations.size === 0) return from;
+    return minimizeItems(from, plan.workload.operations, attempt, ({ seeds }, keptOperations) => {
+      const left = new Set(keptOperations);
       /** Time saved per client, in ms. */
       const spared = new Map<number, number>();
-      for (const [operation, duration] of took)
+      for (const [operation, duration] of durations)
         if (!left.has(operation))
           spared.set(operation.client, (spared.get(operation.client) ?? 0) + duration);
       const to = Math.max(0, first - Math.max(0, ...spared.values()));
-      return shiftEarlier(withOperations({ ...plan, seeds }, kept), first, to);
+      return shiftEarlier(withOperations({ ...plan, seeds }, keptOperations), first, to);
     });
   },
 };

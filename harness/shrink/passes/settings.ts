@@ -4,7 +4,7 @@ import type { OptionSpec } from '../../../systems/contract.ts';
 import type { CheckName, Plan } from '../../plan/index.ts';
 import { withEffect, type Fault } from '../change.ts';
 import type { FailingRun, Pass } from '../failing.ts';
-import { minimizeItems, firstStillFailing } from './fewer.ts';
+import { minimizeItems, firstFailingCandidate } from './fewer.ts';
 
 /** Constant message latency and fsync time, in ms. */
 const CONSTANT_LATENCY = { min: 1, max: 1 };
@@ -15,19 +15,19 @@ export const defaultOptions = (options: { readonly [name: string]: OptionSpec })
     const set = Object.keys(options).filter(
       (name) => from.plan.system.options[name] !== options[name]!.default,
     );
-    const plain = (plan: Plan, kept: readonly string[]): Plan => ({
+    const withDefaults = (plan: Plan, keptNames: readonly string[]): Plan => ({
       ...plan,
       system: {
         ...plan.system,
         options: Object.fromEntries(
           Object.entries(plan.system.options).map(([name, value]) => [
             name,
-            kept.includes(name) ? value : (options[name]?.default ?? value),
+            keptNames.includes(name) ? value : (options[name]?.default ?? value),
           ]),
         ),
       },
     });
-    return minimizeItems(from, set, attempt, plain);
+    return minimizeItems(from, set, attempt, withDefaults);
   },
 });
 
@@ -44,7 +44,7 @@ export const lowerCountOptions = (options: { readonly [name: string]: OptionSpec
       if (spec.kind !== 'count' || typeof value !== 'number' || value === spec.default) continue;
       const lower = [spec.min, ...smallerCounts(value)].filter((count) => count >= spec.min && count < value);
       best =
-        (await firstStillFailing(
+        (await firstFailingCandidate(
           best,
           lower.map((count) => ({
             ...best.plan,
@@ -157,7 +157,7 @@ export const onlyFailingCheck = (check: string): Pass => ({
       (name: CheckName) => name === check || (isKept && name === 'invariants'),
     );
     if (!checks.some((name) => name === check) || checks.length === plan.checks.length) return from;
-    return (await firstStillFailing(from, [{ ...plan, checks }], attempt)) ?? from;
+    return (await firstFailingCandidate(from, [{ ...plan, checks }], attempt)) ?? from;
   },
 });
 

@@ -12,12 +12,12 @@ export const fewerSteps: Pass = {
       f === 'txn' && Array.isArray(value) ? value.map((step: Json) => ({ at, step })) : [],
     );
     if (steps.length === 0) return from;
-    return minimizeItems(from, steps, attempt, (plan, kept) =>
+    return minimizeItems(from, steps, attempt, (plan, keptSteps) =>
       withOperations(
         plan,
         operations.flatMap((operation, at) => {
           if (operation.f !== 'txn') return [operation];
-          const value = kept.filter((one) => one.at === at).map(({ step }) => step);
+          const value = keptSteps.filter((one) => one.at === at).map(({ step }) => step);
           return value.length === 0 ? [] : [{ ...operation, value }];
         }),
       ),

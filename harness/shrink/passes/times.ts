@@ -2,7 +2,7 @@
 import { nanoseconds, type Plan } from '../../plan/index.ts';
 import { shiftEarlier, fitsInRun, eventTimesOf, withTimes } from '../change.ts';
 import type { FailingRun, Pass } from '../failing.ts';
-import { firstStillFailing } from './fewer.ts';
+import { firstFailingCandidate } from './fewer.ts';
 
 /** Gaps shorter than this many ms are not worth an attempt. */
 const MIN_GAP_MS = 5;
@@ -24,9 +24,9 @@ export const endsWithViolation: Pass = {
 
 /**
  * Closes the gaps between events and before the first event, or else removes a half, a quarter or an eighth of a gap.
- * Skips reductions smaller than the fraction `least` of the run.
+ * Skips reductions smaller than the fraction `minGapShare` of the run.
  */
-export const closeGaps = (least = 0): Pass => ({
+export const closeGaps = (minGapShare = 0): Pass => ({
   name: 'gaps',
   async shrink(from, attempt) {
     let best = from;
@@ -37,7 +37,7 @@ export const closeGaps = (least = 0): Pass => ({
         if (moment === undefined) break;
         const before = index === 0 ? 0 : moments[index - 1]!;
         const gap = moment - before;
-        if (gap * share < Math.max(MIN_GAP_MS, least * best.plan.time)) break;
+        if (gap * share < Math.max(MIN_GAP_MS, minGapShare * best.plan.time)) break;
         const to = share === 1 ? before : Math.max(before, nanoseconds(moment - gap * share));
         const candidate = shiftEarlier(best.plan, moment, to);
         const closer = fitsInRun(candidate) ? await attempt(candidate) : undefined;
@@ -64,7 +64,7 @@ export const shorterRun: Pass = {
       const end = Math.ceil(eventTimesOf(plan).at(-1) ?? 0);
       const lengths = [...END_MARGINS.map((margin) => end + margin), Math.ceil((end + plan.time) / 2)];
       const shorter = lengths.filter((time) => time < plan.time - MIN_GAP_MS).sort((a, b) => a - b);
-      const next = await firstStillFailing(
+      const next = await firstFailingCandidate(
         best,
         shorter.map((time) => ({ ...plan, time })),
         attempt,
@@ -84,13 +84,13 @@ export const roundTimes: Pass = {
     const rounded = ROUNDING_UNITS.map((grid) =>
       withTimes(from.plan, (time) => roundDown(time, grid)),
     ).filter((candidate) => isNew(candidate, from.plan) && fitsInRun(candidate));
-    let best: FailingRun = (await firstStillFailing(from, rounded, attempt)) ?? from;
+    let best: FailingRun = (await firstFailingCandidate(from, rounded, attempt)) ?? from;
     for (const moment of eventTimesOf(best.plan)) {
       const { plan } = best;
       const candidates = ROUNDING_UNITS.map((grid) =>
         withTimes(plan, (time) => (time === moment ? roundDown(time, grid) : time)),
       ).filter((candidate) => isNew(candidate, plan) && fitsInRun(candidate));
-      best = (await firstStillFailing(best, candidates, attempt)) ?? best;
+      best = (await firstFailingCandidate(best, candidates, attempt)) ?? best;
     }
     return best;
   },

@@ -98,17 +98,17 @@ export function runOf(
     marks: {},
     virtual: plan.time,
     events: 0,
-    seen: undefined,
+    onlineViolation: undefined,
   };
 }
 
 /** Returns an `Attempt` that fails according to `fails`, and the list of plans tried, for testing one pass. */
-export function recordingAttempt(fails: (plan: Plan) => boolean): { attempt: Attempt; tried: Plan[] } {
-  const tried: Plan[] = [];
+export function recordingAttempt(fails: (plan: Plan) => boolean): { attempt: Attempt; triedPlans: Plan[] } {
+  const triedPlans: Plan[] = [];
   return {
-    tried,
+    triedPlans,
     attempt: (plan) => {
-      tried.push(plan);
+      triedPlans.push(plan);
       return Promise.resolve(fails(plan) ? failingRun(plan) : undefined);
     },
   };

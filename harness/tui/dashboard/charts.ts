@@ -31,7 +31,7 @@ export function chartLines(
     format: (value: number) => string,
   ): readonly Line[] => {
     const columns = slices.map(({ second, faults }): SparklineColumn => ({
-      value: second.paused ? undefined : valueOf(second),
+      value: second.isPaused ? undefined : valueOf(second),
       style: styleOf(second, faults),
     }));
     const max = Math.max(0, ...columns.map(({ value }) => value ?? 0));
@@ -61,10 +61,10 @@ export function chartLines(
  * Maps the run's seconds to chart columns. A run with more seconds than columns gets one column per second and scrolls.
  */
 function chartColumns({ seconds, faults, plan }: DashboardState, room: number): readonly ChartColumn[] {
-  const shown = seconds.slice(-room);
-  const total = Math.min(room, Math.max(shown.length, Math.ceil((plan?.time ?? 0) / 1000)));
+  const visibleSeconds = seconds.slice(-room);
+  const total = Math.min(room, Math.max(visibleSeconds.length, Math.ceil((plan?.time ?? 0) / 1000)));
   const columnOf = (index: number): number => Math.floor((index * room) / total);
-  return shown.flatMap((second, index) => {
+  return visibleSeconds.flatMap((second, index) => {
     const length = columnOf(index + 1) - columnOf(index);
     const timeAt = (part: number): number => second.ms - 1000 + (1000 * part) / length;
     return Array.from({ length }, (_, part) => ({
@@ -74,9 +74,9 @@ function chartColumns({ seconds, faults, plan }: DashboardState, room: number): 
   });
 }
 
-function styleOf({ paused }: SecondView, faults: readonly FaultView[]): Style {
+function styleOf({ isPaused }: SecondView, faults: readonly FaultView[]): Style {
   if (faults.length > 0) return 'shaded';
-  return paused ? 'dim' : 'chart';
+  return isPaused ? 'dim' : 'chart';
 }
 
 /** Marks each active fault with its letter (lowercase if manual), or with a count if several overlap. */
@@ -86,9 +86,10 @@ function laneLines(
   lanes: number,
 ): readonly Line[] {
   const planned = (plan?.nemesis ?? []).map((_, lane): FaultView['lane'] => lane);
-  const each = [...new Set([...planned, ...faults.map(({ lane }) => lane)])];
-  if (each.length < 2 || each.length > lanes) return [faultRow('faults', slices, (slice) => slice.faults)];
-  return each.map((lane) => {
+  const allLanes = [...new Set([...planned, ...faults.map(({ lane }) => lane)])];
+  if (allLanes.length < 2 || allLanes.length > lanes)
+    return [faultRow('faults', slices, (slice) => slice.faults)];
+  return allLanes.map((lane) => {
     const name = lane === 'hand' ? 'by hand' : `fault ${lane}`;
     return faultRow(name, slices, (slice) => slice.faults.filter((fault) => fault.lane === lane));
   });
@@ -102,7 +103,7 @@ function faultRow(
   const text = slices.map((slice) => {
     const active = faultsOf(slice);
     if (active.length > 1) return active.length > 9 ? '+' : String(active.length);
-    if (active.length === 0) return slice.second.paused ? '‖' : ' ';
+    if (active.length === 0) return slice.second.isPaused ? '‖' : ' ';
     return symbolOf(active[0]!);
   });
   return [cell(` ${name}`, LABEL_WIDTH, 'title'), span(text.join(''), 'fault')];

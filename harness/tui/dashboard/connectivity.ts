@@ -14,10 +14,10 @@ export function connectivityOf(
   const isCut = (from: NodeId, to: NodeId): boolean =>
     links.some(({ link, cut }) => cut !== undefined && link.from === from && link.to === to);
   const lost = others.filter((other) => isCut(other, node)).length;
-  const kept = others.filter((other) => isCut(node, other)).length;
-  const [deaf, mute] = [lost, kept].map((count) => count > 0 && count === others.length);
+  const cutCount = others.filter((other) => isCut(node, other)).length;
+  const [deaf, mute] = [lost, cutCount].map((count) => count > 0 && count === others.length);
   if (deaf && mute) return 'isolated';
   if (deaf) return 'deaf';
   if (mute) return 'mute';
-  return lost + kept > 0 ? 'partly' : 'whole';
+  return lost + cutCount > 0 ? 'partly' : 'whole';
 }

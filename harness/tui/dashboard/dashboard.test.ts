@@ -40,8 +40,8 @@ async function pressKeys(terminal: Terminal, keys: string, shows: string | RegEx
 
 async function interruptAndWait(terminal: Terminal): Promise<void> {
   terminal.type('\x03');
-  await terminal.until('over');
-  expect(await terminal.exited).toBe(0);
+  await terminal.waitForScreen('over');
+  expect(await terminal.whenExited).toBe(0);
 }
 
 describe('screens', () => {
@@ -67,7 +67,7 @@ describe('screens', () => {
     await interruptAndWait(terminal);
   });
 
-  test('the dashboard follows the size of the terminal', async () => {
+  test('the dashboard adapts when the terminal is resized', async () => {
     const terminal = showScene('partition');
     const small = maskProgress(await terminal.frame('▼ pause by hand n2'));
     for (const [columns, rows, shows] of [
@@ -111,11 +111,13 @@ describe('what reaches the terminal', () => {
   test('the dashboard shows the same information without colours', { tags: ['deep'] }, async () => {
     const coloured = showScene('violation');
     const colours = maskProgress(await coloured.frame('stale read'));
-    const plain = showScene('violation', 80, 24, { NO_COLOR: '1' });
-    expect(maskProgress(await plain.until((screen) => maskProgress(screen) === colours))).toBe(colours);
+    const colourlessTerminal = showScene('violation', 80, 24, { NO_COLOR: '1' });
+    expect(
+      maskProgress(await colourlessTerminal.waitForScreen((screen) => maskProgress(screen) === colours)),
+    ).toBe(colours);
     expect(coloured.raw()).toMatch(/\x1b\[[\d;]*m/);
-    expect(plain.raw()).not.toMatch(/\x1b\[[\d;]*m/);
-    await Promise.all([interruptAndWait(coloured), interruptAndWait(plain)]);
+    expect(colourlessTerminal.raw()).not.toMatch(/\x1b\[[\d;]*m/);
+    await Promise.all([interruptAndWait(coloured), interruptAndWait(colourlessTerminal)]);
   });
 
   test('escape sequences in op values, reasons, roles and logs are displayed instead of executed', async () => {
@@ -144,8 +146,8 @@ test('a dashboard error restores the terminal before it is printed', { tags: ['d
   const terminal = showScene('calm');
   await terminal.frame('first operation answered');
   terminal.type('2');
-  await terminal.until('EISDIR');
-  expect(await terminal.exited).toBe(1);
+  await terminal.waitForScreen('EISDIR');
+  expect(await terminal.whenExited).toBe(1);
   expect(terminal.raw()).toContain('\x1b[?1049l');
 });
 
@@ -153,8 +155,8 @@ test('any exception restores the terminal before it is printed', async () => {
   const terminal = showScene('doomed');
   await terminal.frame('first operation answered');
   terminal.type('x');
-  await terminal.until('this is never caught');
-  expect(await terminal.exited).toBe(1);
+  await terminal.waitForScreen('this is never caught');
+  expect(await terminal.whenExited).toBe(1);
   const raw = terminal.raw();
   expect(raw.indexOf('this is never caught')).toBeGreaterThan(raw.indexOf('\x1b[?1049l'));
   expect(raw).toContain('\x1b[?25h');

@@ -38,14 +38,14 @@ export class Dashboard implements View {
   /** The value of `performance.now()` at the start of the run. */
   #start = performance.now();
   /** The pending prompt after a violation: its deadline, and a callback that stops or continues the run. */
-  #pendingPrompt: { readonly until: number; readonly ends: (ends: boolean) => void } | undefined;
+  #pendingPrompt: { readonly deadline: number; readonly resolve: (ends: boolean) => void } | undefined;
   #version = 0;
   #onChange: () => void = () => {};
-  #lastDrawn = -Infinity;
+  #lastDrawTime = -Infinity;
   #nextFrameTimer: NodeJS.Timeout | undefined;
   readonly #clock: NodeJS.Timeout;
 
-  readonly live: LiveControl = {
+  readonly liveControl: LiveControl = {
     onHandle: (handle) => (this.#handle = handle),
     mayEnd: () => this.#askWhetherToStop(),
   };
@@ -98,10 +98,10 @@ export class Dashboard implements View {
         state: picture,
         ui: this.#ui,
         menu: this.#menu,
-        now: picture.phase === 'judging' || picture.phase === 'judged' ? picture.ms : this.#elapsed(),
+        now: picture.phase === 'judging' || picture.phase === 'judged' ? picture.ms : this.#elapsedMs(),
         log: (isLogShown && node !== undefined && this.#tail?.linesOf(node)) || [],
-        epoch: Date.now() - this.#elapsed(),
-        autoStopMs: this.#pendingPrompt && this.#pendingPrompt.until - performance.now(),
+        epoch: Date.now() - this.#elapsedMs(),
+        autoStopMs: this.#pendingPrompt && this.#pendingPrompt.deadline - performance.now(),
       },
       columns,
       rows,
@@ -173,30 +173,30 @@ export class Dashboard implements View {
       this.#ui = { ...this.#ui, decision: 'stop' };
       return Promise.resolve(true);
     }
-    return new Promise((ends) => {
-      this.#pendingPrompt = { until: performance.now() + DECISION_TIMEOUT_MS, ends };
+    return new Promise((resolve) => {
+      this.#pendingPrompt = { deadline: performance.now() + DECISION_TIMEOUT_MS, resolve };
     });
   }
 
   #answerPrompt(ends: boolean): void {
-    this.#pendingPrompt?.ends(ends);
+    this.#pendingPrompt?.resolve(ends);
     this.#pendingPrompt = undefined;
   }
 
   #tick(): void {
-    if (this.#pendingPrompt && performance.now() > this.#pendingPrompt.until) {
+    if (this.#pendingPrompt && performance.now() > this.#pendingPrompt.deadline) {
       this.#ui = { ...this.#ui, decision: 'stop' };
       this.#answerPrompt(true);
     }
     this.#redraw();
   }
 
-  #elapsed(): number {
+  #elapsedMs(): number {
     return performance.now() - this.#start;
   }
 
   #redraw(): void {
-    const wait = this.#lastDrawn + FRAME_MS - performance.now();
+    const wait = this.#lastDrawTime + FRAME_MS - performance.now();
     if (wait <= 0) this.#draw();
     else this.#nextFrameTimer ??= setTimeout(() => this.#draw(), wait);
   }
@@ -204,7 +204,7 @@ export class Dashboard implements View {
   #draw(): void {
     clearTimeout(this.#nextFrameTimer);
     this.#nextFrameTimer = undefined;
-    this.#lastDrawn = performance.now();
+    this.#lastDrawTime = performance.now();
     this.#version++;
     this.#onChange();
   }

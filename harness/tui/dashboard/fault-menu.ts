@@ -3,5 +3,5 @@ import { faultDefinitions } from '../../faults/index.ts';
 import type { ManualFaultKind, ManualFaultContext } from '../../faults/manual.ts';
 
 export function faultMenu(offer: ManualFaultContext): readonly ManualFaultKind[] {
-  return Object.values(faultDefinitions).flatMap((face) => face.manualFaults(offer));
+  return Object.values(faultDefinitions).flatMap((definition) => definition.manualFaults(offer));
 }

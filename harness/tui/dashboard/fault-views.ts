@@ -9,11 +9,11 @@ export interface FaultView {
   /** The index of the nemesis entry, or `MANUAL_LANE_NAME` for a manual fault. */
   readonly lane: number | typeof MANUAL_LANE_NAME;
   readonly name: string;
-  /** Times in ms since the start of the run. `until` is undefined while the fault is active. */
+  /** Times in ms since the start of the run. `endTime` is undefined while the fault is active. */
   readonly from: number;
-  readonly until: number | undefined;
+  readonly endTime: number | undefined;
   /** A description of the fault's targets. Undefined until the fault has taken effect. */
-  readonly about: string | undefined;
+  readonly description: string | undefined;
 }
 
 /** The one-letter symbol of each fault type in the charts. */
@@ -53,16 +53,19 @@ export function withFault(before: readonly FaultView[], op: Op): readonly FaultV
   if (lane === undefined || name === undefined) return before;
   const ms = op.time / 1e6;
   if (step === 'start' && op.type === 'invoke') {
-    return [...before.slice(-MAX_FAULTS + 1), { lane, name, from: ms, until: undefined, about: undefined }];
+    return [
+      ...before.slice(-MAX_FAULTS + 1),
+      { lane, name, from: ms, endTime: undefined, description: undefined },
+    ];
   }
-  const at = before.findLastIndex((fault) => fault.lane === lane && fault.until === undefined);
+  const at = before.findLastIndex((fault) => fault.lane === lane && fault.endTime === undefined);
   const fault = before[at];
   if (fault === undefined || op.type === 'invoke') return before;
-  if (step === 'stop') return before.with(at, { ...fault, until: ms });
+  if (step === 'stop') return before.with(at, { ...fault, endTime: ms });
   // Remove a fault that was skipped or failed to start.
   if (op.type !== 'ok' || memberOf(op.value, 'skipped') !== undefined) return before.toSpliced(at, 1);
-  const about = memberOf(op.value, 'about');
-  return before.with(at, { ...fault, about: typeof about === 'string' ? about : '' });
+  const description = memberOf(op.value, 'about');
+  return before.with(at, { ...fault, description: typeof description === 'string' ? description : '' });
 }
 
 /** A fault must overlap a chart column by at least this many ms to be shown in it. */
@@ -74,11 +77,11 @@ export function faultsDuring(
   from: number,
   until: number,
 ): readonly FaultView[] {
-  return faults.filter(({ about, ...fault }) => {
-    const end = fault.until ?? Infinity;
+  return faults.filter(({ description, ...fault }) => {
+    const end = fault.endTime ?? Infinity;
     const shared = Math.min(until, end) - Math.max(from, fault.from);
     return (
-      about !== undefined &&
+      description !== undefined &&
       shared > 0 &&
       shared >= Math.min(MIN_OVERLAP_MS, (until - from) / 2, end - fault.from)
     );

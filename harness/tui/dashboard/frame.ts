@@ -36,13 +36,13 @@ export interface Frame {
 
 /** The minimum useful height of a panel. */
 const MIN_PANEL_HEIGHT = 3;
-const PANEL_GAP = 2;
+const PANEL_GAP_COLUMNS = 2;
 
-export function renderFrame(scene: FrameInput, columns: number, rows: number): Frame {
-  const { state, ui } = scene;
+export function renderFrame(frameInput: FrameInput, columns: number, rows: number): Frame {
+  const { state, ui } = frameInput;
   const room = Math.max(0, rows - 1);
-  const bar = keyBar(hintsOf(scene), columns);
-  const head = headerLines(state, scene, columns);
+  const bar = keyBar(hintsOf(frameInput), columns);
+  const head = headerLines(state, frameInput, columns);
   if (ui.overlay.kind === 'help') {
     const height = Math.max(0, room - head.length);
     const { shown, length } = visibleLines(toLazyLines(helpLines()), ui.overlay.scroll, height);
@@ -64,20 +64,20 @@ export function renderFrame(scene: FrameInput, columns: number, rows: number): F
     Math.max(0, room - MIN_PANEL_HEIGHT),
   );
   const height = Math.max(0, room - top.length - 1);
-  const bottom = bottomSection(scene, columns, height);
+  const bottom = bottomSection(frameInput, columns, height);
   return { lines: [...padToHeight([...top, ...bottom.lines], room), bar], length: bottom.length, height };
 }
 
 function nodesSection(picture: DashboardState, columns: number, height: number): readonly Line[] {
   const nodes = nodeTable(picture);
   const width = Math.min(columns, widthOf(nodes[0]!));
-  const matrix = linkMatrix(picture, columns - width - PANEL_GAP);
+  const matrix = linkMatrix(picture, columns - width - PANEL_GAP_COLUMNS);
   const cut = picture.links.filter((link) => link.cut !== undefined).length;
-  const more = cut > 0 ? [line(`${cut} links cut`, 'bad')] : [];
+  const cutLines = cut > 0 ? [line(`${cut} links cut`, 'bad')] : [];
   const lines = sideBySide([
     { lines: nodes, width },
-    { lines: [], width: PANEL_GAP },
-    { lines: matrix ?? more, width: Math.max(0, columns - width - PANEL_GAP) },
+    { lines: [], width: PANEL_GAP_COLUMNS },
+    { lines: matrix ?? cutLines, width: Math.max(0, columns - width - PANEL_GAP_COLUMNS) },
   ]);
   if (lines.length <= height) return lines;
   const left = lines.length - height + 1;
@@ -94,8 +94,8 @@ function toLazyLines(lines: readonly Line[]): LazyLines {
   return { length: lines.length, at: (index) => lines[index]! };
 }
 
-function bottomSection(scene: FrameInput, columns: number, height: number): Frame {
-  const { state, ui, menu } = scene;
+function bottomSection(frameInput: FrameInput, columns: number, height: number): Frame {
+  const { state, ui, menu } = frameInput;
   const { overlay } = ui;
   if (overlay.kind === 'menu') {
     const lines = menuLines(overlay, menu);
@@ -106,21 +106,29 @@ function bottomSection(scene: FrameInput, columns: number, height: number): Fram
   const isWide = columns >= 120;
   const tab = isWide && ui.tab === 'faults' ? undefined : ui.tab;
   if (!isWide) {
-    const { shown, length } = visibleLines(renderPanel(ui.tab, scene, columns), ui.scrolls[ui.tab], height);
-    return { lines: [tabBar(scene), ...shown], length, height };
+    const { shown, length } = visibleLines(
+      renderPanel(ui.tab, frameInput, columns),
+      ui.scrolls[ui.tab],
+      height,
+    );
+    return { lines: [tabBar(frameInput), ...shown], length, height };
   }
   // Wide layout: the timeline on the left and a second panel on the right. Keys scroll the selected one.
   const left = Math.floor(columns / 2);
   const other: Tab = tab ?? (state.violation ? 'violation' : 'log');
-  const faults = visibleLines(renderPanel('faults', scene, left - PANEL_GAP), ui.scrolls.faults, height);
-  const beyond = visibleLines(renderPanel(other, scene, columns - left), ui.scrolls[other], height);
+  const faults = visibleLines(
+    renderPanel('faults', frameInput, left - PANEL_GAP_COLUMNS),
+    ui.scrolls.faults,
+    height,
+  );
+  const sidePanel = visibleLines(renderPanel(other, frameInput, columns - left), ui.scrolls[other], height);
   const lines = sideBySide([
     { lines: faults.shown, width: left },
-    { lines: beyond.shown, width: columns - left },
+    { lines: sidePanel.shown, width: columns - left },
   ]);
   return {
-    lines: [tabBar(scene), ...lines],
-    length: tab === undefined ? faults.length : beyond.length,
+    lines: [tabBar(frameInput), ...lines],
+    length: tab === undefined ? faults.length : sidePanel.length,
     height,
   };
 }
@@ -153,8 +161,8 @@ function visibleLines(
 /** Renders the tab bar: `─ [1 faults]  2 log n1  3 checks`. Brackets mark the selected tab even without color. */
 function tabBar({ state, ui }: FrameInput): Line {
   const tabs = tabsOf(state).map((tab, at) => {
-    const what = tab === 'log' ? `log ${state.nodes[ui.node]?.node ?? ''}` : tab;
-    const name = `${at + 1} ${what}`;
+    const label = tab === 'log' ? `log ${state.nodes[ui.node]?.node ?? ''}` : tab;
+    const name = `${at + 1} ${label}`;
     return tab === ui.tab ? span(`[${name}] `, 'title') : span(` ${name}  `, 'dim');
   });
   return [span('─ ', 'dim'), ...tabs];
@@ -194,7 +202,7 @@ function hintsOf({ state, ui }: FrameInput): readonly KeyHint[] {
     { key: '↑↓', description: 'scroll' },
     ...(state.phase === 'running'
       ? [
-          { key: 'p', description: state.paused ? 'resume' : 'pause' },
+          { key: 'p', description: state.isPaused ? 'resume' : 'pause' },
           manualFault(state) ? { key: 'h', description: 'heal' } : { key: 'f', description: 'fault' },
           { key: 'e', description: 'end' },
         ]

@@ -27,7 +27,7 @@ export function headerLines(
   { runNumber, runCount, now }: RunPosition,
   width: number,
 ): readonly Line[] {
-  const { plan, totals, phase, paused, violation } = picture;
+  const { plan, totals, phase, isPaused, violation } = picture;
   const bugs = plan?.system.bugs ?? [];
   const name: Line = [
     span(' faultline', 'bold'),
@@ -36,14 +36,14 @@ export function headerLines(
     span(` · seed ${plan?.seed ?? ''}`),
     ...(bugs.length > 0 ? [span(` · bug ${bugs.join(', ')}`, 'fault')] : []),
   ];
-  const which = runCount > 1 ? [span(`plan ${runNumber} of ${runCount} `, 'bold')] : [];
+  const runPosition = runCount > 1 ? [span(`plan ${runNumber} of ${runCount} `, 'bold')] : [];
   const { ok, fail, info } = totals;
   const doing: Span =
-    paused && phase === 'running'
+    isPaused && phase === 'running'
       ? span('‖ workload paused', 'fault')
       : span(PHASE_LABELS[phase], phase === 'running' ? 'plain' : 'bold');
   return [
-    alignEnds(name, which, width),
+    alignEnds(name, runPosition, width),
     alignEnds(
       [
         span(' '),
@@ -51,7 +51,7 @@ export function headerLines(
         span('  '),
         ...(violation ? [span('✗ VIOLATION', 'bad'), span('  ')] : []),
         // To make room for the violation notice, the default "running" label is omitted.
-        ...(violation && phase === 'running' && !paused ? [] : [doing]),
+        ...(violation && phase === 'running' && !isPaused ? [] : [doing]),
       ],
       [
         span('ok ', 'dim'),

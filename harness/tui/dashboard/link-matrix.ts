@@ -9,23 +9,23 @@ const LINK_SYMBOLS = { cut: '✗', shaped: '~', whole: '·' } as const;
 /** Returns a header and one line for each node and for the clients, or undefined if `width` is too small. */
 export function linkMatrix({ nodes, links }: DashboardState, width: number): readonly Line[] | undefined {
   const ends = [...nodes.map(({ node }) => node), CLIENTS];
-  const wide = [3, 2, 1].find((cells) => LABEL_WIDTH + cells * ends.length <= width);
-  if (wide === undefined) return undefined;
-  const of = (from: string, to: string): Span => {
+  const cellWidth = [3, 2, 1].find((cells) => LABEL_WIDTH + cells * ends.length <= width);
+  if (cellWidth === undefined) return undefined;
+  const linkCell = (from: string, to: string): Span => {
     const broken = links.find(({ link }) => link.from === from && link.to === to);
     const isNone = from === to;
-    if (isNone) return span(' '.repeat(wide));
-    if (broken?.cut !== undefined) return span(LINK_SYMBOLS.cut.padStart(wide), 'bad');
-    if (broken?.shape !== undefined) return span(LINK_SYMBOLS.shaped.padStart(wide), 'fault');
-    return span(LINK_SYMBOLS.whole.padStart(wide), 'dim');
+    if (isNone) return span(' '.repeat(cellWidth));
+    if (broken?.cut !== undefined) return span(LINK_SYMBOLS.cut.padStart(cellWidth), 'bad');
+    if (broken?.shape !== undefined) return span(LINK_SYMBOLS.shaped.padStart(cellWidth), 'fault');
+    return span(LINK_SYMBOLS.whole.padStart(cellWidth), 'dim');
   };
   const header = [
     span('→'.padEnd(LABEL_WIDTH), 'title'),
-    ...ends.map((end) => span(abbreviate(end, wide), 'title')),
+    ...ends.map((end) => span(abbreviate(end, cellWidth), 'title')),
   ];
   return [
     header,
-    ...ends.map((from) => [cell(nameOf(from), LABEL_WIDTH, 'bold'), ...ends.map((to) => of(from, to))]),
+    ...ends.map((from) => [cell(nameOf(from), LABEL_WIDTH, 'bold'), ...ends.map((to) => linkCell(from, to))]),
   ];
 }
 
@@ -33,9 +33,11 @@ function nameOf(end: string): string {
   return end === CLIENTS ? 'cl' : end;
 }
 
-/** Abbreviates a column header to `wide` cells by keeping the end of the name. The row labels have the full names. */
-function abbreviate(end: string, wide: number): string {
+/** Abbreviates a column header to `cellWidth` cells by keeping the end of the name. The row labels have the full names. */
+function abbreviate(end: string, cellWidth: number): string {
   const name = nameOf(end);
-  if (name.length < wide) return name.padStart(wide);
-  return wide === 1 ? name.slice(-1) : name.slice(-(wide === 3 ? 2 : wide)).padStart(wide);
+  if (name.length < cellWidth) return name.padStart(cellWidth);
+  return cellWidth === 1
+    ? name.slice(-1)
+    : name.slice(-(cellWidth === 3 ? 2 : cellWidth)).padStart(cellWidth);
 }

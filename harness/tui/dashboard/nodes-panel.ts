@@ -73,12 +73,13 @@ function leaderLabel({ node }: NodeView, leader: string | null): string {
 
 function stateOf(
   { state, isResponsive, status }: NodeView,
-  reach: Connectivity,
+  connectivity: Connectivity,
 ): { readonly sign: string; readonly word: string; readonly style: Style } {
   if (state === 'paused') return { sign: '‖', word: 'paused', style: 'fault' };
   if (state === 'down') return { sign: '✗', word: 'down', style: 'fault' };
   if (state !== 'up') return { sign: '✗', word: state, style: 'bad' };
-  if (reach !== 'whole' && reach !== 'partly') return { sign: '○', word: reach, style: 'fault' };
+  if (connectivity !== 'whole' && connectivity !== 'partly')
+    return { sign: '○', word: connectivity, style: 'fault' };
   if (!isResponsive && status !== undefined) return { sign: '●', word: 'no answer', style: 'unsure' };
-  return { sign: reach === 'partly' ? '◐' : '●', word: 'up', style: 'good' };
+  return { sign: connectivity === 'partly' ? '◐' : '●', word: 'up', style: 'good' };
 }

@@ -27,28 +27,28 @@ test('the dashboard updates totals, rates and the clock each second, and stores 
 });
 
 test('the dashboard keeps the last status of a node that stops answering, marked as stale', () => {
-  const calm = applyEvents(sceneEvents('calm', plan, '/run'));
-  const silent: RunEvent = {
+  const calmState = applyEvents(sceneEvents('calm', plan, '/run'));
+  const silentEvent: RunEvent = {
     kind: 'look',
     look: { node: 'n2', state: 'paused', status: undefined },
     ms: 9000,
   };
-  const [, n2] = applyEvents([silent], calm).nodes;
+  const [, n2] = applyEvents([silentEvent], calmState).nodes;
   expect(n2).toMatchObject({
     state: 'paused',
     isResponsive: false,
     status: { role: 'follower', leader: 'n1' },
   });
-  const back = applyEvents([silent, statusEvent('n2', 9500, { term: 4 })], calm).nodes[1];
-  expect(back).toMatchObject({ state: 'up', isResponsive: true, status: { term: 4 } });
+  const recoveredNode = applyEvents([silentEvent, statusEvent('n2', 9500, { term: 4 })], calmState).nodes[1];
+  expect(recoveredNode).toMatchObject({ state: 'up', isResponsive: true, status: { term: 4 } });
 });
 
 test('the dashboard shows node states after a fault without waiting for the next status sample', () => {
-  const calm = applyEvents(sceneEvents('calm', plan, '/run'));
+  const calmState = applyEvents(sceneEvents('calm', plan, '/run'));
   const states = [{ node: 'n2', state: 'down' as const }];
-  const down = applyEvents([{ kind: 'states', states, ms: 9000 }], calm);
+  const down = applyEvents([{ kind: 'states', states, ms: 9000 }], calmState);
   expect(down.nodes[1]).toMatchObject({ state: 'down', isResponsive: false, status: { role: 'follower' } });
-  expect(down.nodes[0]).toEqual(calm.nodes[0]);
+  expect(down.nodes[0]).toEqual(calmState.nodes[0]);
 });
 
 test('the dashboard shows a fault as active from its start to its stop, and a skipped or failed one is never active', () => {
@@ -63,7 +63,7 @@ test('the dashboard shows a fault as active from its start to its stop, and a sk
     fault(2.1, 'nemesis-0', 'ok', 'pause.stop', { observed: true }),
     fault(3, 'nemesis', 'invoke', 'heal', {}),
   ]);
-  expect(picture.faults).toEqual([{ lane: 0, name: 'pause', from: 1000, until: 2100, about: 'n1' }]);
+  expect(picture.faults).toEqual([{ lane: 0, name: 'pause', from: 1000, endTime: 2100, description: 'n1' }]);
   expect(picture.timeline.map(({ text }) => text)).toEqual([
     '▼ pause n1',
     '· crash skipped: no node leads',
@@ -77,10 +77,13 @@ test('the dashboard shows a fault as active from its start to its stop, and a sk
 });
 
 test('the dashboard tracks a manually injected fault from its request until it is healed', () => {
-  const asked = applyEvents([fault(1, 'nemesis-hand', 'invoke', 'pause.start', {})]);
-  expect(manualFault(asked)).toMatchObject({ lane: 'hand', about: undefined });
-  const on = applyEvents([fault(1.1, 'nemesis-hand', 'ok', 'pause.start', { about: 'n1' })], asked);
-  expect(manualFault(on)).toMatchObject({ about: 'n1' });
+  const stateAfterRequest = applyEvents([fault(1, 'nemesis-hand', 'invoke', 'pause.start', {})]);
+  expect(manualFault(stateAfterRequest)).toMatchObject({ lane: 'hand', description: undefined });
+  const on = applyEvents(
+    [fault(1.1, 'nemesis-hand', 'ok', 'pause.start', { about: 'n1' })],
+    stateAfterRequest,
+  );
+  expect(manualFault(on)).toMatchObject({ description: 'n1' });
   const healed = applyEvents([fault(2, 'nemesis-hand', 'ok', 'pause.stop', { observed: true })], on);
   expect(manualFault(healed)).toBeUndefined();
   expect(healed.timeline.map(({ text }) => text)).toEqual(['▼ pause by hand n1', '▲ pause by hand over']);
@@ -93,7 +96,7 @@ test('the dashboard marks the seconds in which the workload was paused', () => {
     { kind: 'workload', paused: false, ms: 2000 },
     secondEvent(2),
   ]);
-  expect(picture.seconds.map(({ paused }) => paused)).toEqual([true, false]);
+  expect(picture.seconds.map(({ isPaused }) => isPaused)).toEqual([true, false]);
 });
 
 test.each([

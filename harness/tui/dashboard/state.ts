@@ -30,7 +30,7 @@ export interface NodeView {
 /** The statistics of one second. `ms` is the end of that second. */
 export interface SecondView extends SecondStats {
   readonly ms: number;
-  readonly paused: boolean;
+  readonly isPaused: boolean;
 }
 
 export interface TimelineLine {
@@ -59,7 +59,7 @@ export interface DashboardState {
   /** Active and past faults, ordered by start time. */
   readonly faults: readonly FaultView[];
   readonly timeline: readonly TimelineLine[];
-  readonly paused: boolean;
+  readonly isPaused: boolean;
   readonly onlineProgress: (OnlineThreadProgress & { readonly recorded: number }) | undefined;
   readonly onlineCheckError: string | undefined;
   readonly violation: ShownViolation | undefined;
@@ -78,7 +78,7 @@ export const INITIAL_STATE: DashboardState = {
   totals: { ok: 0, fail: 0, info: 0 },
   faults: [],
   timeline: [],
-  paused: false,
+  isPaused: false,
   onlineProgress: undefined,
   onlineCheckError: undefined,
   violation: undefined,
@@ -144,9 +144,9 @@ function applyEvent(before: DashboardState, event: RunEvent): DashboardState {
       return { ...before, nodes };
     }
     case 'states': {
-      const known = new Map(event.states.map(({ node, state }) => [node, state]));
+      const stateByNode = new Map(event.states.map(({ node, state }) => [node, state]));
       const nodes = before.nodes.map((one) => {
-        const state = known.get(one.node) ?? one.state;
+        const state = stateByNode.get(one.node) ?? one.state;
         return state === one.state ? one : { ...one, state, isResponsive: false };
       });
       return { ...before, nodes };
@@ -164,7 +164,7 @@ function applyEvent(before: DashboardState, event: RunEvent): DashboardState {
       );
     case 'workload':
       return withNote(
-        { ...before, paused: event.paused },
+        { ...before, isPaused: event.paused },
         event.ms,
         event.paused ? '‖ workload paused by hand' : '▶ workload resumed',
       );
@@ -183,7 +183,7 @@ function applyEvent(before: DashboardState, event: RunEvent): DashboardState {
       return { ...before, explanation: event.explanation };
     case 'final-reads':
       return withNote(
-        { ...before, phase: 'final-reads', paused: false },
+        { ...before, phase: 'final-reads', isPaused: false },
         event.ms,
         'everything healed; final reads',
       );
@@ -200,7 +200,7 @@ function withSecondStats(before: DashboardState, second: SecondStats, ms: number
   const { ok, fail, info } = before.totals;
   return {
     ...before,
-    seconds: [...before.seconds.slice(-MAX_SECONDS + 1), { ...second, ms, paused: before.paused }],
+    seconds: [...before.seconds.slice(-MAX_SECONDS + 1), { ...second, ms, isPaused: before.isPaused }],
     totals: { ok: ok + second.ok, fail: fail + second.fail, info: info + second.info },
   };
 }
@@ -217,15 +217,15 @@ function withNote(
 
 /** Returns the manual fault that is starting or active, if any. */
 export function manualFault({ faults }: DashboardState): FaultView | undefined {
-  return faults.findLast(({ lane, until }) => lane === 'hand' && until === undefined);
+  return faults.findLast(({ lane, endTime }) => lane === 'hand' && endTime === undefined);
 }
 
 /** Formats a violation, such as `violation on key "k1": no valid order allows get k1 → "9" (op 3432)`. */
 export function violationText({ checker, key, index, description }: SeenViolation): string {
-  const where = key === '' ? '' : ` on key ${elideMiddle(JSON.stringify(key))}`;
-  const what = elideMiddle(description);
-  if (checker === 'invariants') return `broken invariant, ${what} (op ${count(index)})`;
+  const keySuffix = key === '' ? '' : ` on key ${elideMiddle(JSON.stringify(key))}`;
+  const shortDescription = elideMiddle(description);
+  if (checker === 'invariants') return `broken invariant, ${shortDescription} (op ${count(index)})`;
   return checker === 'transactions'
-    ? `${what} (op ${count(index)})`
-    : `violation${where}: no valid order allows ${what} (op ${count(index)})`;
+    ? `${shortDescription} (op ${count(index)})`
+    : `violation${keySuffix}: no valid order allows ${shortDescription} (op ${count(index)})`;
 }

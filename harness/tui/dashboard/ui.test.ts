@@ -31,11 +31,11 @@ function pressKeys(
 }
 
 test('number keys and Tab select dashboard panels, and the violation panel appears only after a violation', () => {
-  const calm = stateOfScene('calm');
-  expect(pressKeys(calm, ['2']).ui.tab).toBe('log');
-  expect(pressKeys(calm, ['4']).ui.tab).toBe('faults');
-  expect(pressKeys(calm, ['tab', 'tab', 'tab']).ui.tab).toBe('faults');
-  expect(pressKeys(calm, ['shift-tab']).ui.tab).toBe('checks');
+  const calmState = stateOfScene('calm');
+  expect(pressKeys(calmState, ['2']).ui.tab).toBe('log');
+  expect(pressKeys(calmState, ['4']).ui.tab).toBe('faults');
+  expect(pressKeys(calmState, ['tab', 'tab', 'tab']).ui.tab).toBe('faults');
+  expect(pressKeys(calmState, ['shift-tab']).ui.tab).toBe('checks');
   expect(pressKeys(stateOfScene('violation'), ['shift-tab']).ui.tab).toBe('violation');
 });
 
@@ -50,33 +50,39 @@ test('each dashboard panel keeps its scroll position, and the log resets when an
 });
 
 test('the dashboard key `p` pauses and resumes the workload only while it is running', () => {
-  const calm = stateOfScene('calm');
-  expect(pressKeys(calm, ['p']).actions).toEqual([{ kind: 'pause' }]);
-  expect(pressKeys({ ...calm, paused: true }, ['p']).actions).toEqual([{ kind: 'resume' }]);
+  const calmState = stateOfScene('calm');
+  expect(pressKeys(calmState, ['p']).actions).toEqual([{ kind: 'pause' }]);
+  expect(pressKeys({ ...calmState, isPaused: true }, ['p']).actions).toEqual([{ kind: 'resume' }]);
   const over = pressKeys(stateOfScene('judging'), ['p', 'f', 'e']);
   expect(over.actions).toEqual([]);
   expect(over.ui).toMatchObject({ hint: 'the run is already ending', overlay: { kind: 'none' } });
 });
 
 test('the dashboard asks for the kind and target of a manual fault, `h` heals it, and only one can be active', () => {
-  const calm = stateOfScene('calm');
-  const { ui, actions } = pressKeys(calm, ['f', 'down', 'return', '3', 'return']);
+  const calmState = stateOfScene('calm');
+  const { ui, actions } = pressKeys(calmState, ['f', 'down', 'return', '3', 'return']);
   expect(actions).toEqual([
     { kind: 'start', entry: { fault: 'pause', target: { node: 'n2' }, timing: { kind: 'always' } } },
   ]);
   expect(ui.overlay).toEqual({ kind: 'none' });
-  expect(pressKeys(calm, ['f', 'up', 'escape']).actions).toEqual([]);
-  expect(pressKeys(calm, ['f', 'return', 'escape']).ui.overlay).toMatchObject({ of: undefined, cursor: 0 });
+  expect(pressKeys(calmState, ['f', 'up', 'escape']).actions).toEqual([]);
+  expect(pressKeys(calmState, ['f', 'return', 'escape']).ui.overlay).toMatchObject({
+    of: undefined,
+    cursor: 0,
+  });
   const on = stateOfScene('partition');
   expect(pressKeys(on, ['f']).ui.hint).toContain('h heals it');
   expect(pressKeys(on, ['h']).actions).toEqual([{ kind: 'heal' }]);
-  expect(pressKeys(calm, ['h'])).toMatchObject({ actions: [], ui: { hint: 'no manual fault is active' } });
+  expect(pressKeys(calmState, ['h'])).toMatchObject({
+    actions: [],
+    ui: { hint: 'no manual fault is active' },
+  });
 });
 
 test('ending the run from the dashboard asks for confirmation', () => {
-  const calm = stateOfScene('calm');
-  expect(pressKeys(calm, ['e', 'n']).actions).toEqual([]);
-  expect(pressKeys(calm, ['e', 'y']).actions).toEqual([{ kind: 'end' }]);
+  const calmState = stateOfScene('calm');
+  expect(pressKeys(calmState, ['e', 'n']).actions).toEqual([]);
+  expect(pressKeys(calmState, ['e', 'y']).actions).toEqual([{ kind: 'end' }]);
 });
 
 test('Ctrl-C aborts the run from any dashboard view', () => {
@@ -88,12 +94,12 @@ test('Ctrl-C aborts the run from any dashboard view', () => {
 });
 
 test('a violation opens its dashboard panel at once, and the user is asked only once whether to continue', () => {
-  const [calm, violated] = [stateOfScene('calm'), stateOfScene('violation')];
-  const reading = pressKeys(calm, ['?']).ui;
-  const shown = uiForState(reading, calm, violated);
-  expect(shown).toMatchObject({ tab: 'violation', overlay: { kind: 'none' } });
-  expect(uiForState({ ...shown, tab: 'log' }, violated, violated).tab).toBe('log');
-  expect(pressKeys(calm, ['s', 'c', 'i']).actions).toEqual([]);
-  expect(pressKeys(violated, ['c', 's'], shown).actions).toEqual([{ kind: 'decide', decision: 'continue' }]);
-  expect(pressKeys(violated, ['i'], shown).ui.decision).toBe('inspect');
+  const [calmState, violated] = [stateOfScene('calm'), stateOfScene('violation')];
+  const reading = pressKeys(calmState, ['?']).ui;
+  const nextUi = uiForState(reading, calmState, violated);
+  expect(nextUi).toMatchObject({ tab: 'violation', overlay: { kind: 'none' } });
+  expect(uiForState({ ...nextUi, tab: 'log' }, violated, violated).tab).toBe('log');
+  expect(pressKeys(calmState, ['s', 'c', 'i']).actions).toEqual([]);
+  expect(pressKeys(violated, ['c', 's'], nextUi).actions).toEqual([{ kind: 'decide', decision: 'continue' }]);
+  expect(pressKeys(violated, ['i'], nextUi).ui.decision).toBe('inspect');
 });

@@ -60,27 +60,27 @@ export interface KeyResult {
   readonly action?: UiAction;
 }
 
-export function handleKey(before: Ui, key: KeyName, seen: ScreenContext): KeyResult {
+export function handleKey(before: Ui, key: KeyName, screenContext: ScreenContext): KeyResult {
   const ui: Ui = { ...before, hint: undefined };
   // Ctrl-C always aborts, even while an overlay is open.
   if (key === 'ctrl-c') return { ui, action: { kind: 'interrupt' } };
   switch (ui.overlay.kind) {
     case 'help':
-      return handleHelpKey(ui, ui.overlay.scroll, key, seen);
+      return handleHelpKey(ui, ui.overlay.scroll, key, screenContext);
     case 'menu':
-      return handleMenuKey(ui, ui.overlay, key, seen);
+      return handleMenuKey(ui, ui.overlay, key, screenContext);
     case 'confirm-end':
       if (key === 'y' || key === 'return') return { ui: closeOverlay(ui), action: { kind: 'end' } };
       return { ui: closeOverlay(ui) };
     case 'none':
-      return pressWithoutOverlay(ui, key, seen);
+      return pressWithoutOverlay(ui, key, screenContext);
   }
 }
 
-function pressWithoutOverlay(ui: Ui, key: KeyName, seen: ScreenContext): KeyResult {
-  const { state } = seen;
+function pressWithoutOverlay(ui: Ui, key: KeyName, screenContext: ScreenContext): KeyResult {
+  const { state } = screenContext;
   const tabs = tabsOf(state);
-  const moved = applyScrollKey(ui.scrolls[ui.tab], key, seen.length, seen.height);
+  const moved = applyScrollKey(ui.scrolls[ui.tab], key, screenContext.length, screenContext.height);
   if (moved !== undefined) return { ui: { ...ui, scrolls: { ...ui.scrolls, [ui.tab]: moved } } };
   const decides = state.violation !== undefined && ui.decision === 'asked' && isRunActive(state);
   switch (key) {
@@ -104,7 +104,7 @@ function pressWithoutOverlay(ui: Ui, key: KeyName, seen: ScreenContext): KeyResu
       return { ui: { ...ui, overlay: { kind: 'help', scroll: AT_TOP } } };
     case 'p':
       if (state.phase !== 'running') return { ui: { ...ui, hint: 'there is no workload to pause now' } };
-      return { ui, action: { kind: state.paused ? 'resume' : 'pause' } };
+      return { ui, action: { kind: state.isPaused ? 'resume' : 'pause' } };
     case 'f':
       if (state.phase !== 'running') return { ui: { ...ui, hint: 'no fault can be started now' } };
       if (manualFault(state)) return { ui: { ...ui, hint: 'a manual fault is already active: h heals it' } };

@@ -18,16 +18,16 @@ export class Activity {
     info: new Float64Array(BUCKET_COUNT),
   };
 
-  push(time: number, ending: CompletionType): void {
+  push(time: number, completionType: CompletionType): void {
     if (!(time >= 0)) return;
     while (time >= this.width * BUCKET_COUNT) this.#mergeBucketPairs();
     const piece = Math.floor(time / this.width);
-    this.#counts[ending][piece] = this.#counts[ending][piece]! + 1;
+    this.#counts[completionType][piece] = this.#counts[completionType][piece]! + 1;
     if (time > this.lastCompletionNs) this.lastCompletionNs = time;
   }
 
   /** Resamples the counts of one outcome between `from` and `until` (ns) into `columns` values. */
-  columns(ending: CompletionType, columns: number, from: number, until: number): readonly number[] {
+  columns(completionType: CompletionType, columns: number, from: number, until: number): readonly number[] {
     const sums = new Array<number>(columns).fill(0);
     const span = Math.max(1, until - from);
     for (let piece = 0; piece < BUCKET_COUNT; piece++) {
@@ -39,7 +39,7 @@ export class Activity {
         columns,
         Math.max(first + 1, Math.floor(((at + this.width - from) / span) * columns)),
       );
-      const share = this.#counts[ending][piece]! / (end - first);
+      const share = this.#counts[completionType][piece]! / (end - first);
       for (let column = first; column < end; column++) sums[column] = sums[column]! + share;
     }
     return sums;

@@ -85,7 +85,7 @@ export async function matchingRows(
 export function rowPrinter(run: Run): (row: Row, at: number) => Line {
   const table = new OpTable(run.windows, {
     violations: new Set(run.violations),
-    involved: run.involved,
+    involvedOps: run.involvedOps,
   });
   const width = Math.max(4, String(run.history.length).length);
   return (row, at) => table.line(row, at, width, false);

@@ -11,8 +11,8 @@ import { expectationSpan, verdictSpan } from './words.ts';
 /** The maximum number of faults to list. */
 const MAX_FAULTS = 30;
 
-export function comparisonLines(found: Comparison, width: number): readonly Line[] {
-  const { runs, verdicts, plan, environment } = found;
+export function comparisonLines(comparison: Comparison, width: number): readonly Line[] {
+  const { runs, verdicts, plan, environment } = comparison;
   const sides = (one: readonly Line[], other: readonly Line[]): readonly Line[] => {
     const half = Math.max(10, (width - 3) >> 1);
     return sideBySide([
@@ -29,7 +29,7 @@ export function comparisonLines(found: Comparison, width: number): readonly Line
     ...sides(wrapText(runs.one, half, 'title'), wrapText(runs.other, half, 'title')),
     ...sides(verdictLine(verdicts.one), verdictLine(verdicts.other)),
     [],
-    ...divergenceLines(found, width),
+    ...divergenceLines(comparison, width),
     [],
     ...sectionLines(
       'plan',
@@ -37,8 +37,8 @@ export function comparisonLines(found: Comparison, width: number): readonly Line
       'the plans are the same',
     ),
     ...sectionLines('environment', differenceLines(environment, width), 'the same version and machine'),
-    ...faultLines(found, width),
-    ...measureLines(found, width),
+    ...faultLines(comparison, width),
+    ...measureLines(comparison, width),
     line('explanation', 'bold'),
     ...sides(explanationLines(verdicts.one, half), explanationLines(verdicts.other, half)),
   ];
@@ -56,10 +56,14 @@ function verdictLine(verdict: RunVerdict | undefined): readonly Line[] {
   ];
 }
 
-function sectionLines(title: string, lines: readonly Line[] | undefined, same: string): readonly Line[] {
+function sectionLines(
+  title: string,
+  lines: readonly Line[] | undefined,
+  identicalText: string,
+): readonly Line[] {
   if (lines === undefined)
     return [[span(title, 'bold'), span('  cannot be compared: missing or unreadable', 'unsure')], []];
-  if (lines.length === 0) return [[span(title, 'bold'), span(`  ${same}`, 'dim')], []];
+  if (lines.length === 0) return [[span(title, 'bold'), span(`  ${identicalText}`, 'dim')], []];
   return [line(title, 'bold'), ...lines, []];
 }
 

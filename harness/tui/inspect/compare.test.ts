@@ -13,8 +13,8 @@ let identicalRun: string;
 let differentRun: string;
 beforeAll(async () => {
   folder = mkdtempSync(join(tmpdir(), 'faultline-compare-'));
-  const started = '2026-01-31T23:59:00.000Z';
-  const run = { plan: 'stale', seed: 7, started, history: staleRead('1') };
+  const startedAt = '2026-01-31T23:59:00.000Z';
+  const run = { plan: 'stale', seed: 7, startedAt, history: staleRead('1') };
   baseRun = await writeRun(folder, 'one', run);
   identicalRun = await writeRun(folder, 'same', run);
   differentRun = await writeRun(folder, 'other', { ...run, seed: 8, history: staleRead('2') });
@@ -45,7 +45,7 @@ test('comparing two runs reports a history that continues after the other has en
   expect(found.plan).toBeUndefined();
 });
 
-test('a compressed history is compared op by op', async () => {
+test('comparing two runs reads a compressed history op by op', async () => {
   const packed = join(folder, 'packed.gz');
   writeFileSync(packed, gzipSync(readFileSync(join(differentRun, 'history.jsonl'))));
   expect((await compareRuns(openRun(differentRun), openRun(packed))).histories).toEqual({
@@ -68,9 +68,9 @@ test('a truncated compressed history ends with the remainder of its last line', 
   expect(run.history.problem).toBeUndefined();
 });
 
-test('a malformed history is not compared', async () => {
-  const wrong = join(folder, 'wrong.edn');
-  writeFileSync(wrong, '{:process 0 :type :invoke :f :read :value nil}\n{:process :type}\n');
-  const { histories } = await compareRuns(openRun(baseRun), openRun(wrong));
+test('comparing two runs does not compare their histories if one is malformed', async () => {
+  const invalidFile = join(folder, 'wrong.edn');
+  writeFileSync(invalidFile, '{:process 0 :type :invoke :f :read :value nil}\n{:process :type}\n');
+  const { histories } = await compareRuns(openRun(baseRun), openRun(invalidFile));
   expect(histories).toMatchObject({ kind: 'unknown', problem: expect.stringContaining('wrong.edn:2') });
 });

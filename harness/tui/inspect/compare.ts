@@ -102,13 +102,13 @@ function planOf({ folder }: Run): ReadonlyMap<string, string> | undefined {
   }
 }
 
-function flattenFields(value: unknown, path: string, into: Map<string, string>): void {
+function flattenFields(value: unknown, path: string, result: Map<string, string>): void {
   const entries = typeof value === 'object' && value !== null ? Object.entries(value) : [];
   if (entries.length === 0) {
-    if (path !== '') into.set(path, typeof value === 'string' ? value : (JSON.stringify(value) ?? ''));
+    if (path !== '') result.set(path, typeof value === 'string' ? value : (JSON.stringify(value) ?? ''));
     return;
   }
-  for (const [name, item] of entries) flattenFields(item, path === '' ? name : `${path}.${name}`, into);
+  for (const [name, item] of entries) flattenFields(item, path === '' ? name : `${path}.${name}`, result);
 }
 
 function measuresOf(one: Run, other: Run): Comparison['measures'] {
@@ -157,19 +157,19 @@ async function findDivergence(one: Run, other: Run): Promise<HistoryDivergence> 
 
 /** Compares op by op, for histories that are not both plain JSON lines. */
 async function findRowDivergence(one: Run, other: Run): Promise<HistoryDivergence> {
-  let found: HistoryDivergence | undefined;
+  let historyDivergence: HistoryDivergence | undefined;
   const before: string[] = [];
   await one.history.scan((row, at) => {
     const [first, second] = [textOf(row), textOf(other.history.rows(at, 1)[0])];
     if (first !== second) {
-      found = { kind: 'parts', index: at, one: first, other: second, before };
+      historyDivergence = { kind: 'parts', index: at, one: first, other: second, before };
       return 'stop';
     }
     if (first !== undefined) before.push(first);
     if (before.length > 5) before.shift();
     return undefined;
   });
-  if (found !== undefined) return found;
+  if (historyDivergence !== undefined) return historyDivergence;
   const { length } = one.history;
   return other.history.length > length
     ? {

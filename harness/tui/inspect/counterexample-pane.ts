@@ -53,13 +53,15 @@ export class CounterexamplePane implements Pane {
   }
 
   frame(size: Size): readonly Line[] {
-    const shown = this.#current;
-    return shown === undefined ? this.#emptyStateLines(size.columns) : this.#draw(shown, size);
+    const counterexample = this.#currentCounterexample;
+    return counterexample === undefined
+      ? this.#emptyStateLines(size.columns)
+      : this.#draw(counterexample, size);
   }
 
   key(name: KeyName): boolean {
-    const shown = this.#current;
-    if (shown === undefined) return this.#scroll(name);
+    const counterexample = this.#currentCounterexample;
+    if (counterexample === undefined) return this.#scroll(name);
     const last = this.#steps.length - 1;
     switch (name) {
       case 'left':
@@ -77,7 +79,7 @@ export class CounterexamplePane implements Pane {
         this.#scrollOffset++;
         return true;
       case 'o':
-        this.#orderIndex = (this.#orderIndex + 1) % Math.max(1, shown.orders.length);
+        this.#orderIndex = (this.#orderIndex + 1) % Math.max(1, counterexample.orders.length);
         return this.#goToStep(this.#steps.length - 1);
       case 'n':
         this.#currentIndex = (this.#currentIndex + 1) % this.#counterexamples!.length;
@@ -85,13 +87,13 @@ export class CounterexamplePane implements Pane {
         this.#scrollOffset = 0;
         return this.#goToStep(this.#steps.length - 1);
       case 'v':
-        this.#jumpToOp(shown.blocked);
+        this.#jumpToOp(counterexample.blocked);
         return true;
       case 'return':
-        this.#jumpToOp(this.#steps[this.#step]?.operation ?? shown.blocked);
+        this.#jumpToOp(this.#steps[this.#step]?.operation ?? counterexample.blocked);
         return true;
       case 'l': {
-        const { from, until } = rangeOf(shown);
+        const { from, until } = rangeOf(counterexample);
         this.#host.open(logsPane(this.#run, from * 1e6, until * 1e6));
         return true;
       }
@@ -102,31 +104,31 @@ export class CounterexamplePane implements Pane {
 
   /** Scrolls the details of a violation that has no counterexample. */
   #scroll(name: KeyName): boolean {
-    const by = { up: -1, down: 1, pageup: -10, pagedown: 10, home: -Infinity }[name];
-    if (by === undefined) return false;
-    this.#scrollOffset = Math.max(0, this.#scrollOffset + by);
+    const delta = { up: -1, down: 1, pageup: -10, pagedown: 10, home: -Infinity }[name];
+    if (delta === undefined) return false;
+    this.#scrollOffset = Math.max(0, this.#scrollOffset + delta);
     return true;
   }
 
   hints(): readonly KeyHint[] {
-    const shown = this.#current;
-    if (shown === undefined) return [{ key: '↑↓', description: 'scroll' }];
+    const counterexample = this.#currentCounterexample;
+    if (counterexample === undefined) return [{ key: '↑↓', description: 'scroll' }];
     return [
       { key: '←→', description: 'step' },
       { key: 'Home/End', description: 'first, last' },
-      ...(shown.orders.length > 1 ? [{ key: 'o', description: 'another order' }] : []),
+      ...(counterexample.orders.length > 1 ? [{ key: 'o', description: 'another order' }] : []),
       ...((this.#counterexamples?.length ?? 0) > 1 ? [{ key: 'n', description: 'next key' }] : []),
       { key: 'Enter', description: 'go to op' },
       { key: 'l', description: 'node logs' },
     ];
   }
 
-  get #current(): Counterexample | undefined {
+  get #currentCounterexample(): Counterexample | undefined {
     return this.#counterexamples?.[this.#currentIndex];
   }
 
   get #steps(): LinearizationOrder['steps'] {
-    return this.#current?.orders[this.#orderIndex]?.steps ?? [];
+    return this.#currentCounterexample?.orders[this.#orderIndex]?.steps ?? [];
   }
 
   #goToStep(step: number): true {
@@ -152,37 +154,39 @@ export class CounterexamplePane implements Pane {
     ];
   }
 
-  #draw(shown: Counterexample, { columns, rows }: Size): readonly Line[] {
-    const { orders, blocked } = shown;
+  #draw(shownCounterexample: Counterexample, { columns, rows }: Size): readonly Line[] {
+    const { orders, blocked } = shownCounterexample;
     const order = orders[this.#orderIndex];
     const step = order?.steps[this.#step];
     const progress =
-      order === undefined ? { statuses: new Map(), current: undefined } : progressOf(order, this.#step);
-    const layout = layoutOf(shown, columns - TIMELINE_LABEL);
+      order === undefined
+        ? { statuses: new Map(), currentOperation: undefined }
+        : progressOf(order, this.#step);
+    const layout = layoutOf(shownCounterexample, columns - TIMELINE_LABEL);
     // On the last step, where the pane opens, focus on the failing operation instead of the last one linearized.
-    const focusId = this.#step >= this.#steps.length - 1 ? blocked : (progress.current ?? blocked);
-    const focus = layout.placed.find(({ operation }) => operation.id === focusId);
+    const focusId = this.#step >= this.#steps.length - 1 ? blocked : (progress.currentOperation ?? blocked);
+    const focus = layout.placedOperations.find(({ operation }) => operation.id === focusId);
     const visible = columns - TIMELINE_LABEL;
     const from =
       layout.width <= visible || focus === undefined
         ? 0
         : Math.max(0, Math.min(layout.width - visible, focus.left - (visible >> 2)));
-    const range = rangeOf(shown);
-    const head = headerLines(shown, orders, this.#orderIndex, columns);
+    const range = rangeOf(shownCounterexample);
+    const head = headerLines(shownCounterexample, orders, this.#orderIndex, columns);
     const faults = faultRows(layout, this.#run.windows, from, columns, range, 3);
-    const below = [
+    const detailLines = [
       [],
       ...(step === undefined
-        ? whyNoOrder(shown, columns)
-        : stepLines(shown, step, `step ${this.#step} of ${this.#steps.length - 1}`, columns)),
+        ? whyNoOrder(shownCounterexample, columns)
+        : stepLines(shownCounterexample, step, `step ${this.#step} of ${this.#steps.length - 1}`, columns)),
     ];
     const processes = timelineLines(layout, blocked, progress, undefined, from, columns);
     const room = rows - head.length - faults.length - 1;
     // The timeline gets at least half of the height; the text below it can be scrolled.
-    const height = Math.min(processes.length, Math.max(room - below.length, Math.ceil(room / 2)));
+    const height = Math.min(processes.length, Math.max(room - detailLines.length, Math.ceil(room / 2)));
     const left = Math.max(0, room - height);
     const hidden = Math.max(0, processes.length - height);
-    const spare = Math.max(0, below.length - left);
+    const spare = Math.max(0, detailLines.length - left);
     this.#scrollOffset = Math.min(this.#scrollOffset, hidden + spare);
     const focusRow = layout.processes.indexOf(focus?.operation.process ?? '');
     const top = Math.max(
@@ -195,7 +199,7 @@ export class CounterexamplePane implements Pane {
       ...processes.slice(top, top + height),
       ...faults,
       scaleLine(range, columns),
-      ...below.slice(skipped, skipped + left),
+      ...detailLines.slice(skipped, skipped + left),
     ];
   }
 }
@@ -206,7 +210,7 @@ function headerLines(
   nth: number,
   width: number,
 ): readonly Line[] {
-  const named = key === '' ? '' : ` of key ${JSON.stringify(key)}`;
+  const keySuffix = key === '' ? '' : ` of key ${JSON.stringify(key)}`;
   const others = operations.filter(({ needed }) => needed === false).map(({ id }) => `op ${id}`);
   const size =
     others.length > 0
@@ -214,10 +218,10 @@ function headerLines(
       : `, ${minimal ? 'none can be left out' : 'possibly not minimal'}`;
   const before = others.length === 0 || width < MIN_DETAIL_COLUMNS ? '' : ` (context: ${others.join(', ')})`;
   const failing = operations.find(({ id }) => id === blocked);
-  const which = orders.length > 1 ? ` · order ${nth + 1} of ${orders.length}` : '';
+  const positionSuffix = orders.length > 1 ? ` · order ${nth + 1} of ${orders.length}` : '';
   return [
     ...wrapText(
-      `${operations.length} of the ${plural(of, 'operation')}${named} are enough to show it${size}${before}${which}`,
+      `${operations.length} of the ${plural(of, 'operation')}${keySuffix} are enough to show it${size}${before}${positionSuffix}`,
       width,
       'bold',
     ),
@@ -226,23 +230,28 @@ function headerLines(
   ];
 }
 
-function stepLines(shown: Counterexample, step: OrderStep, place: string, width: number): readonly Line[] {
-  const { operations, blocked } = shown;
+function stepLines(
+  shownCounterexample: Counterexample,
+  step: OrderStep,
+  place: string,
+  width: number,
+): readonly Line[] {
+  const { operations, blocked } = shownCounterexample;
   const textOf = (id: number): string => {
     const operation = operations.find((one) => one.id === id);
     return operation === undefined ? `op ${id}` : `op ${id}, process ${operation.process}: ${operation.text}`;
   };
-  const placed = operations.length - step.remaining.length;
+  const orderedCount = operations.length - step.remaining.length;
   const { states, more } = step.reachable;
   const others = states.filter((state) => state !== step.state);
   const reached =
     others.length === 0 && !more
-      ? `no other order of ${plural(placed, 'operation')} leads to anything else`
-      : `other orders of ${plural(placed, 'operation')} lead to ${others.join(' or ') || 'the same'}${more ? ', and more' : ''}`;
+      ? `no other order of ${plural(orderedCount, 'operation')} leads to anything else`
+      : `other orders of ${plural(orderedCount, 'operation')} lead to ${others.join(' or ') || 'the same'}${more ? ', and more' : ''}`;
   const after = step.operation === undefined ? 'before any of them' : `after ${textOf(step.operation)}`;
   return [
     ...wrapText(`${place}, ${after}`, width, 'title'),
-    ...wrapText(`state: ${step.state}${placed === 0 ? '' : `; ${reached}`}`, width),
+    ...wrapText(`state: ${step.state}${orderedCount === 0 ? '' : `; ${reached}`}`, width),
     ...(step.remaining.length === 0 ? [line('none is left')] : []),
     ...step.remaining.flatMap(({ operation, why, possible }) => {
       const sign = operation === blocked ? '✗' : possible ? '▸' : '×';
@@ -256,10 +265,10 @@ function stepLines(shown: Counterexample, step: OrderStep, place: string, width:
 }
 
 /** Explains why there is nothing to step through: the counterexample was truncated, or the model is unknown. */
-function whyNoOrder(shown: Counterexample, width: number): readonly Line[] {
-  const operation = shown.operations.find(({ id }) => id === shown.blocked);
+function whyNoOrder(shownCounterexample: Counterexample, width: number): readonly Line[] {
+  const operation = shownCounterexample.operations.find(({ id }) => id === shownCounterexample.blocked);
   return wrapText(
-    `No valid order allows op ${shown.blocked}, process ${operation?.process}: ${operation?.text}. Stepping is not available, because there are too many operations or the plan's model is unknown.`,
+    `No valid order allows op ${shownCounterexample.blocked}, process ${operation?.process}: ${operation?.text}. Stepping is not available, because there are too many operations or the plan's model is unknown.`,
     width,
   );
 }

@@ -1,7 +1,7 @@
 /** A selection cursor and viewport for a list that may be long and may grow. */
 
 /** The number of rows to keep visible above and below the selection. */
-const MARGIN = 2;
+const MARGIN_ROWS = 2;
 
 export class Cursor {
   #position = 0;
@@ -23,7 +23,7 @@ export class Cursor {
   firstVisibleIndex(length: number, height: number): number {
     this.#height = Math.max(1, height);
     this.#position = Math.max(0, Math.min(this.#position, length - 1));
-    const margin = Math.min(MARGIN, (this.#height - 1) >> 1);
+    const margin = Math.min(MARGIN_ROWS, (this.#height - 1) >> 1);
     const top = Math.min(
       Math.max(this.#top, this.#position - this.#height + 1 + margin),
       Math.max(0, this.#position - margin),
@@ -66,7 +66,7 @@ export class Cursor {
     }
   }
 
-  #moveBy(by: number, length: number): void {
-    this.#position = Math.max(0, Math.min(this.#position + by, length - 1));
+  #moveBy(delta: number, length: number): void {
+    this.#position = Math.max(0, Math.min(this.#position + delta, length - 1));
   }
 }

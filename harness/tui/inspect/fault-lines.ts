@@ -59,13 +59,13 @@ export function activityLines(
   return rates
     .filter(({ ending, total }) => ending === 'ok' || total > 0)
     .flatMap(({ ending, counts }) => {
-      const most = Math.max(...counts);
+      const maxCount = Math.max(...counts);
       const style = ending === 'ok' ? 'chart' : 'unsure';
       const height = ending === 'ok' ? 3 : 1;
-      const peak = perColumn > 0 ? `${count(Math.round(most / perColumn))}/s` : '';
+      const peak = perColumn > 0 ? `${count(Math.round(maxCount / perColumn))}/s` : '';
       const lines = sparkline(
         counts.map((value) => ({ value, style })),
-        most,
+        maxCount,
         height,
       );
       const labels = height > 1 ? [`${ending} up to`, numberLabel(peak)] : [`${ending}`];

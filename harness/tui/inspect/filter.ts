@@ -51,35 +51,35 @@ export function parseFilter(text: string): { readonly filter: Filter } | { reado
     while (/\s/.test(text[at] ?? '')) at++;
     if (at >= text.length) return { filter: terms };
     FILTER_TERM.lastIndex = at;
-    const [whole, name, sign = '=', written] = FILTER_TERM.exec(text)! as unknown as readonly [
+    const [match, name, sign = '=', written] = FILTER_TERM.exec(text)! as unknown as readonly [
       string,
       string | undefined,
       string | undefined,
       string,
     ];
-    const wrong = (
+    const reject = (
       problem: string,
-      within = 0,
-      length = whole.length - within,
+      offset = 0,
+      length = match.length - offset,
     ): { problem: FilterProblem } => ({
-      problem: { at: at + within, length: Math.max(1, length), problem },
+      problem: { at: at + offset, length: Math.max(1, length), problem },
     });
     if ((written.match(/"/g)?.length ?? 0) % 2 === 1)
-      return wrong('expected a closing quote', whole.indexOf('"'));
+      return reject('expected a closing quote', match.indexOf('"'));
     const field = name === undefined ? 'text' : FILTER_FIELDS.find((one) => one === name.toLowerCase());
     if (field === undefined) {
-      const meant = nearest(name!, FILTER_FIELDS);
-      return wrong(
-        `there is no ${name}: ${meant === undefined ? FILTER_FIELDS.join(', ') : `did you mean ${meant}=?`}`,
+      const suggestion = nearest(name!, FILTER_FIELDS);
+      return reject(
+        `there is no ${name}: ${suggestion === undefined ? FILTER_FIELDS.join(', ') : `did you mean ${suggestion}=?`}`,
         0,
         name!.length,
       );
     }
-    if (written === '') return wrong(`expected ${exampleByField[field]}`);
+    if (written === '') return reject(`expected ${exampleByField[field]}`);
     const test = field === 'time' ? parseTimeSpan(written) : patternsOf(field, written);
-    if ('problem' in test) return wrong(test.problem, whole.length - written.length);
+    if ('problem' in test) return reject(test.problem, match.length - written.length);
     terms.push({ field, isNegated: sign === '!=', test });
-    at += whole.length;
+    at += match.length;
   }
 }
 
@@ -102,11 +102,11 @@ function patternsOf(field: FilterField, written: string): FilterTerm['test'] | {
     .filter((pattern) => pattern !== '');
   if (patterns.length === 0) return { problem: `expected ${exampleByField[field]}` };
   if (field === 'type') {
-    const wrong = patterns.find((pattern) => !OP_TYPES.includes(pattern));
-    if (wrong !== undefined) {
-      const meant = nearest(wrong, OP_TYPES);
+    const unknownType = patterns.find((pattern) => !OP_TYPES.includes(pattern));
+    if (unknownType !== undefined) {
+      const suggestion = nearest(unknownType, OP_TYPES);
       return {
-        problem: `expected ${OP_TYPES.join(', ')}${meant === undefined ? '' : `: did you mean ${meant}?`}`,
+        problem: `expected ${OP_TYPES.join(', ')}${suggestion === undefined ? '' : `: did you mean ${suggestion}?`}`,
       };
     }
   }

@@ -9,7 +9,7 @@ import { fileURLToPath } from 'node:url';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { faultlineIn } from '../../cli/testing/in-process.ts';
 import { Terminal } from '../testing/terminal.ts';
-import { staleRead, writeRun, type Recorded } from './fixtures/runs.ts';
+import { staleRead, writeRun, type TimedEntry } from './fixtures/runs.ts';
 
 const cliPath = fileURLToPath(new URL('../../../dist/harness/cli/main.js', import.meta.url));
 
@@ -34,7 +34,7 @@ beforeAll(async () => {
   await writeRun(folder, runFolder, {
     plan: `plan${HOSTILE_TEXT}`,
     seed: 1,
-    started: '2026-01-31T23:59:00.000Z',
+    startedAt: '2026-01-31T23:59:00.000Z',
     history: staleRead('1').map(withHostileText),
     logs: {
       [`n3${HOSTILE_FILE_NAME}`]: [{ time: 1410, event: HOSTILE_TEXT, data: HOSTILE_TEXT }],
@@ -44,7 +44,7 @@ beforeAll(async () => {
   await writeRun(folder, OTHER_RUN, {
     plan: `other${HOSTILE_TEXT}`,
     seed: 2,
-    started: '2026-01-31T23:58:00.000Z',
+    startedAt: '2026-01-31T23:58:00.000Z',
     history: staleRead('2').map(withHostileText),
   });
   writeFileSync(
@@ -59,7 +59,7 @@ beforeAll(async () => {
 afterAll(() => rmSync(folder, { recursive: true }));
 
 /** Plants the hostile text in an op's key, value, node, error and function, and in fault names. */
-function withHostileText({ at, entry }: Recorded): Recorded {
+function withHostileText({ at, entry }: TimedEntry): TimedEntry {
   const { key, value, node, error, f } = entry;
   const isFault = typeof entry.process === 'string';
   return {
@@ -95,24 +95,24 @@ test('escape sequences from a run folder never reach the screen, in any view', a
   });
   try {
     const seen: string[] = [];
-    const see = async (what: string | RegExp, ...keys: readonly string[]): Promise<void> => {
+    const pressAndCapture = async (expected: string | RegExp, ...keys: readonly string[]): Promise<void> => {
       for (const key of keys) terminal.type(key);
-      seen.push(await terminal.frame(what));
+      seen.push(await terminal.frame(expected));
     };
-    await see('2 runs in results');
-    await see('[1 summary]', '\r');
-    await see('no valid order allows it', 'v');
-    await see('A fault was active', '\r');
-    await see(/\[2 ops\]/, '\x1b');
-    await see('[3 faults]', '3');
-    await see('step 2 of 2', '4');
-    await see('Node logs from', 'l');
-    await see('step 2 of 2', '\x1b');
-    await see('OSC 52', 'y');
-    await see('2 runs in results', '\x1b');
-    await see('marked', 'd');
-    await see(/▶ .*other/, '\x1b[B');
-    await see('histories', 'd');
+    await pressAndCapture('2 runs in results');
+    await pressAndCapture('[1 summary]', '\r');
+    await pressAndCapture('no valid order allows it', 'v');
+    await pressAndCapture('A fault was active', '\r');
+    await pressAndCapture(/\[2 ops\]/, '\x1b');
+    await pressAndCapture('[3 faults]', '3');
+    await pressAndCapture('step 2 of 2', '4');
+    await pressAndCapture('Node logs from', 'l');
+    await pressAndCapture('step 2 of 2', '\x1b');
+    await pressAndCapture('OSC 52', 'y');
+    await pressAndCapture('2 runs in results', '\x1b');
+    await pressAndCapture('marked', 'd');
+    await pressAndCapture(/▶ .*other/, '\x1b[B');
+    await pressAndCapture('histories', 'd');
     const copied = /\x1b\]52;c;[A-Za-z0-9+/=]*\x07/;
     expect(terminal.raw()).toMatch(copied);
     expectHarmless(terminal.raw().replace(copied, ''));

@@ -26,14 +26,14 @@ beforeAll(async () => {
   await writeRun(folder, EARLIER_RUN, {
     plan: 'stale',
     seed: 7,
-    started: '2026-01-31T23:59:00.000Z',
+    startedAt: '2026-01-31T23:59:00.000Z',
     history: staleRead('1'),
     logs,
   });
   await writeRun(folder, LATER_RUN, {
     plan: 'stale',
     seed: 8,
-    started: '2026-02-01T12:00:00.000Z',
+    startedAt: '2026-02-01T12:00:00.000Z',
     history: staleRead('2'),
     logs,
   });
@@ -89,7 +89,7 @@ test('the inspector navigates from the list of runs to the counterexample, and s
   terminal.type('\x1b');
   await terminal.frame('2 runs in results');
   terminal.type('q');
-  expect(await terminal.exited).toBe(0);
+  expect(await terminal.whenExited).toBe(0);
   expect(terminal.raw()).toMatch(/\x1b\[\?25h\x1b\[\?1049l\s*$/);
 });
 
@@ -120,7 +120,7 @@ test('the ops view jumps to the violation, applies filters with inline errors, a
   terminal.type('g9s\r');
   await terminal.frame('the history ends earlier, at 2.000 s');
   terminal.type('\x03');
-  expect(await terminal.exited).toBe(0);
+  expect(await terminal.whenExited).toBe(0);
 });
 
 test(
@@ -135,8 +135,8 @@ test(
     await terminal.frame(/▶ .*7  sim/);
     terminal.type('d');
     await expectSnapshot(await terminal.frame('histories'), 'compare');
-    const asked = startInspector([EARLIER_RUN, '--diff', LATER_RUN], { columns: 100, rows: 40 });
-    expect(await asked.frame('histories')).toContain('the first op that differs is 94');
+    const diffTerminal = startInspector([EARLIER_RUN, '--diff', LATER_RUN], { columns: 100, rows: 40 });
+    expect(await diffTerminal.frame('histories')).toContain('the first op that differs is 94');
   },
 );
 
@@ -186,11 +186,11 @@ test('the inspector follows the size of the terminal, small and large', { tags: 
   await expectSnapshot(await terminal.frame('its result does not fit the current state'), 'large');
 });
 
-test('the terminal is restored after a signal', { tags: ['deep'] }, async () => {
+test('the inspector restores the terminal when a signal ends it', { tags: ['deep'] }, async () => {
   const terminal = startInspector([EARLIER_RUN]);
   await terminal.frame('[1 summary]');
   terminal.signal('SIGTERM');
-  expect(await terminal.exited).toBe(130);
+  expect(await terminal.whenExited).toBe(130);
   expect(terminal.raw()).toMatch(/\x1b\[\?25h\x1b\[\?1049l\s*$/);
 });
 
@@ -207,13 +207,13 @@ test('the inspector shows the same information with NO_COLOR', { tags: ['deep'] 
   expect(plain.raw()).not.toMatch(/\x1b\[[\d;]*m/);
 });
 
-test('an empty list of runs shows how to create one', async () => {
+test('the inspector shows how to create a run if its list of runs is empty', async () => {
   expect(await startInspector(['none']).frame('0 runs in none')).toContain('faultline run PLAN starts one');
 });
 
-test('a missing path is reported before the terminal is changed', async () => {
+test('the inspector reports a missing path before it takes over the terminal', async () => {
   const terminal = startInspector(['results/gone']);
-  expect(await terminal.exited).toBe(254);
+  expect(await terminal.whenExited).toBe(254);
   expect(terminal.text()).toContain('no run at results/gone');
   expect(terminal.raw()).not.toContain('\x1b[?1049h');
 });
@@ -244,21 +244,26 @@ test("the inspector's piped output shows the list, a run, ops and differences, a
     readonly histories: unknown;
   };
   expect(diff.histories).toMatchObject({ kind: 'parts', index: 94 });
-  const wrong = await run(EARLIER_RUN, '--type', 'inovke');
-  expect([wrong.exitCode, wrong.stderr]).toEqual([
+  const misspelledRun = await run(EARLIER_RUN, '--type', 'inovke');
+  expect([misspelledRun.exitCode, misspelledRun.stderr]).toEqual([
     254,
     'faultline: --type: expected invoke, ok, fail, info: did you mean invoke?\n  type=inovke\n       ^^^^^^',
   ]);
 });
 
 test('the inspector gives the reason if no messages were recorded', async () => {
-  const about = { plan: 'stale', seed: 9, started: '2026-02-02T12:00:00.000Z', history: staleRead('1') };
-  await writeRun(folder, 'programs/run', { ...about, host: 'netns' });
-  const asked = (run: string) => faultlineIn(folder, 'inspect', run, '--messages', '1');
-  expect(await asked('programs/run')).toMatchObject({
+  const runFields = {
+    plan: 'stale',
+    seed: 9,
+    startedAt: '2026-02-02T12:00:00.000Z',
+    history: staleRead('1'),
+  };
+  await writeRun(folder, 'programs/run', { ...runFields, host: 'netns' });
+  const inspectMessages = (run: string) => faultlineIn(folder, 'inspect', run, '--messages', '1');
+  expect(await inspectMessages('programs/run')).toMatchObject({
     exitCode: 254,
     stderr:
       'faultline: programs/run has no messages: its nodes are external programs, whose protocol Faultline forwards but does not parse',
   });
-  expect((await asked(EARLIER_RUN)).stderr).toContain('it was recorded by an older version');
+  expect((await inspectMessages(EARLIER_RUN)).stderr).toContain('it was recorded by an older version');
 });

@@ -35,17 +35,17 @@ const answerSchema = z.object({
 });
 
 /**
- * `path` is a run folder or a history file, and `said` holds extra arguments for `check`. Rejects only if the process
+ * `path` is a run folder or a history file, and `checkArguments` holds extra arguments for `check`. Rejects only if the process
  * cannot be started.
  */
 export async function judgeHistory(
   path: string,
-  said: readonly string[],
+  checkArguments: readonly string[],
   signal: AbortSignal,
 ): Promise<FindingsOrProblem> {
   const { stdout, stderr, isCanceled } = await execa(
     process.execPath,
-    [CLI_PATH, 'check', path, '--json', ...said],
+    [CLI_PATH, 'check', path, '--json', ...checkArguments],
     { reject: false, stdin: 'ignore', cancelSignal: signal, maxBuffer: 2 ** 29 },
   );
   if (isCanceled) return { problem: 'cancelled' };

@@ -25,13 +25,13 @@ export class LoadedHistory implements HistorySource {
   #tornLine: Row | undefined;
   readonly #size: number;
   #isClosed = false;
-  #loading: Promise<void> | undefined;
+  #loadPromise: Promise<void> | undefined;
 
-  /** `size` is the file size in bytes, used for progress. `reading` holds the parser options. */
-  constructor(file: string, size: number, reading: ReadOptions = {}) {
+  /** `size` is the file size in bytes, used for progress. `readOptions` holds the parser options. */
+  constructor(file: string, size: number, readOptions: ReadOptions = {}) {
     this.file = file;
     this.#size = size;
-    this.#readOptions = reading;
+    this.#readOptions = readOptions;
   }
 
   get length(): number {
@@ -44,7 +44,7 @@ export class LoadedHistory implements HistorySource {
 
   /** Reads the file once, however often it is called. */
   load(onChange: () => void): Promise<void> {
-    return (this.#loading ??= this.#read(onChange));
+    return (this.#loadPromise ??= this.#read(onChange));
   }
 
   async #read(onChange: () => void): Promise<void> {

@@ -108,17 +108,17 @@ export function unknownFault(
           ? names.some(patternTest(pattern))
           : Number(number) in [0, ...windows] && number !== '0';
       if (isThere) continue;
-      const meant = nearest(pattern, [...names, 'any', 'none']);
-      const there = names.length === 0 ? 'this run had no fault' : `this run had ${names.join(', ')}`;
-      const problem = `there was no fault ${pattern}: ${meant === undefined ? there : `did you mean ${meant}?`}`;
+      const suggestion = nearest(pattern, [...names, 'any', 'none']);
+      const faultsText = names.length === 0 ? 'this run had no fault' : `this run had ${names.join(', ')}`;
+      const problem = `there was no fault ${pattern}: ${suggestion === undefined ? faultsText : `did you mean ${suggestion}?`}`;
       return { at: Math.max(0, text.indexOf(pattern)), length: pattern.length, problem };
     }
   }
   return undefined;
 }
 
-function faultTest(patterns: readonly string[]): (on: readonly FaultWindow[]) => boolean {
-  const tests = patterns.map((pattern): ((on: readonly FaultWindow[]) => boolean) => {
+function faultTest(patterns: readonly string[]): (faultWindows: readonly FaultWindow[]) => boolean {
+  const tests = patterns.map((pattern): ((faultWindows: readonly FaultWindow[]) => boolean) => {
     if (pattern === 'any') return (on) => on.length > 0;
     if (pattern === 'none') return (on) => on.length === 0;
     const number = /^#(\d+)$/.exec(pattern)?.[1];

@@ -20,7 +20,7 @@ const TYPE_STYLE: { readonly [type in OpType]: Style } = {
 export interface OpMarks {
   /** The indexes of the failing ops, and of all ops in their counterexamples. */
   readonly violations: ReadonlySet<number>;
-  readonly involved: ReadonlySet<number>;
+  readonly involvedOps: ReadonlySet<number>;
 }
 
 export class OpTable {
@@ -59,7 +59,7 @@ export class OpTable {
     return [
       ...this.#faultGutter(op.time),
       pointer,
-      isViolation ? mark(true, '✗') : mark(this.#marks.involved.has(op.index), '•'),
+      isViolation ? mark(true, '✗') : mark(this.#marks.involvedOps.has(op.index), '•'),
       numberCell(String(op.index), indexWidth, isChosen ? 'bold' : 'plain'),
       span('  '),
       numberCell(momentText(op.time), 12, 'dim'),

@@ -16,9 +16,9 @@ import { TRACE_LINE_STYLES } from './way-styles.ts';
 import { faultsStartingAt, windowsAt } from './windows.ts';
 
 /** The margin around the op for log lines, in ns. */
-const LOG_MARGIN = 50e6;
+const LOG_MARGIN_NS = 50e6;
 /** The maximum number of rows to search for the matching invocation or completion. */
-const MAX_DISTANCE = 20_000;
+const MAX_SEARCHED_ROWS = 20_000;
 const ROWS_PER_READ = 500;
 /** The maximum number of characters to show of a value. */
 const MAX_TEXT_LENGTH = 20_000;
@@ -38,13 +38,13 @@ export function opPane(run: Run, at: number, changed: () => void): TextPane {
   const other =
     isClientOp(op) || /^nemesis/.test(String(op.process)) ? findCounterpart(run.history, op, at) : undefined;
   const logs = logLines(run, op, other);
-  const way = isClientOp(op) ? messageRenderer(run, op, other, changed) : () => [];
+  const renderMessages = isClientOp(op) ? messageRenderer(run, op, other, changed) : () => [];
   return new TextPane((width) => [
     line(`op ${op.index}`, 'title'),
     ...fieldLines(op, width),
     [],
     ...counterpartLines(op, other, width),
-    ...way(width),
+    ...renderMessages(width),
     ...faultLines(run, op, width),
     ...logs(width),
   ]);
@@ -67,13 +67,13 @@ function fieldLines(op: Op, width: number): readonly Line[] {
 function counterpartLines(op: Op, other: Op | undefined, width: number): readonly Line[] {
   if (other === undefined) {
     if (op.type !== 'invoke') return [];
-    return [line(`No completion in the next ${MAX_DISTANCE} ops.`, 'unsure'), []];
+    return [line(`No completion in the next ${MAX_SEARCHED_ROWS} ops.`, 'unsure'), []];
   }
-  const took = milliseconds(Math.abs(other.time - op.time) / 1e6);
+  const latencyText = milliseconds(Math.abs(other.time - op.time) / 1e6);
   const title =
     op.type === 'invoke'
-      ? `${other.type} after ${took}: op ${other.index}`
-      : `invoked ${took} before: op ${other.index}`;
+      ? `${other.type} after ${latencyText}: op ${other.index}`
+      : `invoked ${latencyText} before: op ${other.index}`;
   return [line(title, 'bold'), ...fieldLines(other, width), []];
 }
 
@@ -107,19 +107,19 @@ function messageRenderer(
   const [invocation, completion] = op.type === 'invoke' ? [op, other] : [other, op];
   const file = findMessageLog(run.history.file);
   if (file === undefined || invocation === undefined) return () => [];
-  let way: MessageTrace | 'reading' | undefined = 'reading';
+  let trace: MessageTrace | 'reading' | undefined = 'reading';
   void traceOperation(file, { invocation, completion })
     .catch(() => undefined)
     .then((found) => {
-      way = found;
+      trace = found;
       changed();
     });
   return (width) => {
-    if (way === 'reading') return [line('Loading messages …', 'dim'), []];
-    if (way === undefined) return [line('No messages of this op were stored.', 'dim'), []];
+    if (trace === 'reading') return [line('Loading messages …', 'dim'), []];
+    if (trace === undefined) return [line('No messages of this op were stored.', 'dim'), []];
     return [
       line('Its messages:', 'bold'),
-      ...drawTrace(way, width).map(({ text, kind }) => line(text, TRACE_LINE_STYLES[kind])),
+      ...drawTrace(trace, width).map(({ text, kind }) => line(text, TRACE_LINE_STYLES[kind])),
       [],
     ];
   };
@@ -127,12 +127,12 @@ function messageRenderer(
 
 /** Loads the log lines around the operation once and returns a renderer for them. */
 function logLines(run: Run, op: Op, other: Op | undefined): (width: number) => readonly Line[] {
-  const from = Math.min(op.time, other?.time ?? op.time) - LOG_MARGIN;
-  const until = Math.max(op.time, other?.time ?? op.time) + LOG_MARGIN;
+  const from = Math.min(op.time, other?.time ?? op.time) - LOG_MARGIN_NS;
+  const until = Math.max(op.time, other?.time ?? op.time) + LOG_MARGIN_NS;
   const node = op.node ?? other?.node;
   const all = Object.entries(run.logs(from, until));
   const logs = node === undefined ? all : all.filter(([name]) => name === node);
-  const margin = milliseconds(LOG_MARGIN / 1e6);
+  const margin = milliseconds(LOG_MARGIN_NS / 1e6);
   return (width) => {
     if (run.folder === undefined) return [];
     if (logs.every(([, lines]) => lines.length === 0))
@@ -158,7 +158,7 @@ function logLines(run: Run, op: Op, other: Op | undefined): (width: number) => r
 /** Finds the completion of an invocation, or the invocation of a completion. */
 function findCounterpart(history: HistorySource, op: Op, at: number): Op | undefined {
   const step = op.type === 'invoke' ? 1 : -1;
-  for (let distance = 0; distance < MAX_DISTANCE; distance += ROWS_PER_READ) {
+  for (let distance = 0; distance < MAX_SEARCHED_ROWS; distance += ROWS_PER_READ) {
     const from = step > 0 ? at + 1 + distance : Math.max(0, at - distance - ROWS_PER_READ);
     const size = step > 0 ? ROWS_PER_READ : at - distance - from;
     if (size <= 0) return undefined;

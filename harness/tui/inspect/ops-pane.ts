@@ -38,13 +38,13 @@ export class OpsPane implements Pane {
   /** Applies a filter expression, which must be valid. */
   filterBy(text: string): void {
     const parsed = parseFilter(text);
-    const here = this.#rowAt(this.#cursor.position);
+    const currentRow = this.#rowAt(this.#cursor.position);
     this.#search?.stop();
     this.#search = undefined;
     this.#filter = text.trim();
     this.#terms = 'filter' in parsed ? parsed.filter : [];
     if (this.#terms.length === 0) {
-      this.#cursor.moveTo(here ?? 0, this.#length);
+      this.#cursor.moveTo(currentRow ?? 0, this.#length);
       return;
     }
     this.#cursor.moveTo(0, 0);
@@ -69,7 +69,7 @@ export class OpsPane implements Pane {
     const top = this.#cursor.firstVisibleIndex(length, height);
     const table = new OpTable(this.#run.windows, {
       violations: new Set(this.#run.violations),
-      involved: this.#run.involved,
+      involvedOps: this.#run.involvedOps,
     });
     const indexWidth = Math.max(4, String(history.length).length);
     const lines = this.#visibleRows(top, height).map(([row, at], place) =>
@@ -159,8 +159,8 @@ export class OpsPane implements Pane {
     const place = length === 0 ? '0' : count(this.#cursor.position + 1);
     const reading = history.isComplete ? '' : ` · reading ${percent(history.progress)}`;
     if (this.#terms.length === 0) {
-      const trouble = history.problem === undefined ? [] : [span(`  ${history.problem}`, 'bad')];
-      return [span(` ${place} of ${count(length)} ops${reading}`), ...trouble];
+      const problemSpans = history.problem === undefined ? [] : [span(`  ${history.problem}`, 'bad')];
+      return [span(` ${place} of ${count(length)} ops${reading}`), ...problemSpans];
     }
     const search = this.#search;
     const share = search === undefined || history.length === 0 ? 0 : search.scannedCount / history.length;
@@ -235,7 +235,7 @@ export class OpsPane implements Pane {
     if (this.#terms.length > 0) this.filterBy('');
     this.goTo({ kind: 'op', index });
     this.#host.showMessage(
-      `✗ op ${index}${violations.length > 1 ? `, ${this.#violationIndex + 1} of ${violations.length}` : ''}: ${this.#run.involved.has(index) ? 'no valid order allows it' : 'a check names it, see the summary'}`,
+      `✗ op ${index}${violations.length > 1 ? `, ${this.#violationIndex + 1} of ${violations.length}` : ''}: ${this.#run.involvedOps.has(index) ? 'no valid order allows it' : 'a check names it, see the summary'}`,
       'bad',
     );
   }

@@ -87,16 +87,22 @@ export class Prompt {
     const after = this.#characters.slice(this.#cursor).join('');
     // If the text is too long, show the part just before the cursor.
     const room = Math.max(8, width - stringWidth(label) - 3);
-    const shown = stringWidth(before) > room ? `…${before.slice(-(room - 1))}` : before;
-    const typed: Line = [span(label, 'bold'), span(' '), span(shown), span('▏', 'bold'), span(after)];
-    if (problem === undefined) return [typed, [span(help, 'dim')]];
+    const visibleText = stringWidth(before) > room ? `…${before.slice(-(room - 1))}` : before;
+    const typedLine: Line = [
+      span(label, 'bold'),
+      span(' '),
+      span(visibleText),
+      span('▏', 'bold'),
+      span(after),
+    ];
+    if (problem === undefined) return [typedLine, [span(help, 'dim')]];
     const cursor = this.#cursor <= [...this.#text.slice(0, problem.at)].length ? 1 : 0;
     const column = stringWidth(label) + 1 + cursor + stringWidth(this.#text.slice(0, problem.at));
     const mark = '^'.repeat(Math.max(1, Math.min(problem.length, width)));
     // Align the message under the error, shifting it left if it would not fit.
     const words = `${mark} ${problem.problem}`;
     const indent = column + stringWidth(words) <= width ? column : Math.max(0, width - stringWidth(words));
-    return [typed, [span(' '.repeat(indent)), span(words, 'bad')]];
+    return [typedLine, [span(' '.repeat(indent)), span(words, 'bad')]];
   }
 
   get #text(): string {

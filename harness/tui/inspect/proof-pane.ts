@@ -20,12 +20,12 @@ export class ProofPane implements Pane {
   }
 
   frame({ columns, rows }: Size): readonly Line[] {
-    const { level, transactions, sentences, more } = this.#current;
+    const { level, transactions, sentences, more } = this.#currentProof;
     const spoken = this.#mentionedTransactions;
-    const which =
+    const positionSuffix =
       this.#proofs.length > 1 ? ` · proof ${this.#currentIndex + 1} of ${this.#proofs.length}` : '';
-    const picture = cycleDrawing(this.#current);
-    const told = sentences
+    const picture = cycleDrawing(this.#currentProof);
+    const sentenceLines = sentences
       .slice(0, this.#step + 1)
       .flatMap((sentence, at) =>
         wrapText(sentence, Math.max(10, columns - 4)).map((part, row): Line => [
@@ -35,7 +35,7 @@ export class ProofPane implements Pane {
       );
     const lines: readonly Line[] = [
       ...wrapText(
-        `${headingOf(this.#current)} rules out ${level}${similarCountSuffix(more)}${which}`,
+        `${headingOf(this.#currentProof)} rules out ${level}${similarCountSuffix(more)}${positionSuffix}`,
         columns,
         'bad',
       ),
@@ -50,7 +50,7 @@ export class ProofPane implements Pane {
       }),
       [],
       line(`step ${this.#step + 1} of ${sentences.length}`, 'title'),
-      ...told,
+      ...sentenceLines,
       [],
       // Highlight the current step, which takes two lines of the cycle diagram.
       ...picture.map((one, row) => line(`    ${one}`, row >> 1 === this.#step ? 'bold' : 'dim')),
@@ -59,7 +59,7 @@ export class ProofPane implements Pane {
   }
 
   key(name: KeyName): boolean {
-    const last = this.#current.sentences.length - 1;
+    const last = this.#currentProof.sentences.length - 1;
     switch (name) {
       case 'left':
         this.#step = Math.max(0, this.#step - 1);
@@ -78,7 +78,7 @@ export class ProofPane implements Pane {
         this.#step = 0;
         return true;
       case 'return':
-        this.#jumpToOp(this.#current.transactions[this.#mentionedTransactions[0] ?? 0]?.begin ?? 0);
+        this.#jumpToOp(this.#currentProof.transactions[this.#mentionedTransactions[0] ?? 0]?.begin ?? 0);
         return true;
       default:
         return false;
@@ -93,13 +93,13 @@ export class ProofPane implements Pane {
     ];
   }
 
-  get #current(): Proof {
+  get #currentProof(): Proof {
     return this.#proofs[this.#currentIndex]!;
   }
 
   /** The indexes of the transactions that the current step mentions. `T2` has index 1. */
   get #mentionedTransactions(): readonly number[] {
-    const { sentences, transactions } = this.#current;
+    const { sentences, transactions } = this.#currentProof;
     const names = new Set(sentences[this.#step]!.match(/\bT\d+\b/g));
     return transactions.flatMap((_, at) => (names.has(`T${at + 1}`) ? [at] : []));
   }

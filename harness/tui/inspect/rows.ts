@@ -19,7 +19,7 @@ export class RowReader {
 
   /** Parses `buffer[from..to)` as the 0-based row `index`. `ended` is whether the line had a newline. */
   read(buffer: Buffer, from: number, to: number, index: number, ended = true): Row {
-    this.#fastParser.open(buffer);
+    this.#fastParser.setBuffer(buffer);
     const fast = this.#fastParser.read(from);
     if (fast?.index === index && this.#fastParser.end === to) return { kind: 'op', op: fast };
     const text = buffer.toString('utf8', from, to);

@@ -80,16 +80,16 @@ export class RunPane implements Pane {
   }
 
   hints(): readonly KeyHint[] {
-    const here = this.#currentPane.hints();
-    const shown = new Set(here.map(({ key }) => key));
-    const more = [
+    const paneHints = this.#currentPane.hints();
+    const shownKeys = new Set(paneHints.map(({ key }) => key));
+    const commonHints = [
       { key: 'Tab', description: 'next view' },
       ...(this.#run.findings === undefined ? [{ key: 'J', description: 'judge' }] : []),
       ...(this.#run.violations.length > 0 ? [{ key: 'v', description: 'violation' }] : []),
       { key: '/', description: 'filter' },
       { key: 'y', description: 'copy command' },
     ];
-    return [...here, ...more.filter(({ key }) => !shown.has(key))];
+    return [...paneHints, ...commonHints.filter(({ key }) => !shownKeys.has(key))];
   }
 
   async #load(): Promise<void> {

@@ -36,31 +36,31 @@ export class Run {
   /** The indexes of the failing ops, in the order in which their keys failed. */
   violations: readonly number[] = [];
   /** The indexes of all ops in the counterexamples. */
-  involved: ReadonlySet<number> = new Set();
+  involvedOps: ReadonlySet<number> = new Set();
   #findings: CheckFindings | undefined;
   #model: Promise<Model | undefined> | undefined;
   #counterexamples: Promise<readonly Counterexample[]> | undefined;
   /** Extra arguments for `check`, such as `--model`. */
   readonly #checkArguments: readonly string[];
-  readonly #closed = new AbortController();
+  readonly #closeController = new AbortController();
 
   constructor(
     path: string,
     folder: RunFolder | undefined,
     history: HistorySource,
-    said: readonly string[] = [],
+    checkArguments: readonly string[] = [],
   ) {
     this.name = relative(process.cwd(), folder?.path ?? path) || '.';
     this.folder = folder;
     this.history = history;
-    this.#checkArguments = said;
+    this.#checkArguments = checkArguments;
     if (folder === undefined) {
       this.#problem = 'not judged';
       return;
     }
     const read = readVerdict(folder.verdict);
     if (!('verdict' in read)) {
-      this.#problem = read.missing ? 'not finished: there is no verdict.json' : read.problem;
+      this.#problem = read.isMissing ? 'not finished: there is no verdict.json' : read.problem;
       return;
     }
     this.verdict = read.verdict;
@@ -82,7 +82,7 @@ export class Run {
     const judgement = await judgeHistory(
       this.folder?.path ?? this.history.file,
       this.#checkArguments,
-      this.#closed.signal,
+      this.#closeController.signal,
     );
     if ('problem' in judgement) {
       this.#problem = `not checked: ${judgement.problem}`;
@@ -96,7 +96,7 @@ export class Run {
   }
 
   close(): void {
-    this.#closed.abort();
+    this.#closeController.abort();
     this.history.close();
   }
 
@@ -129,11 +129,11 @@ export class Run {
   }
 
   #recordFindings({ checks }: CheckFindings, seen: number | undefined): void {
-    const shown = invalidKeys(checks).flatMap(({ counterexample }) => counterexample ?? []);
-    const blocked = shown.map((one) => one.blocked);
+    const counterexamples = invalidKeys(checks).flatMap(({ counterexample }) => counterexample ?? []);
+    const blocked = counterexamples.map((one) => one.blocked);
     this.violations = blocked.length > 0 ? blocked : seen !== undefined ? [seen] : citedOps(checks);
-    this.involved = new Set(
-      shown.flatMap(({ operations }) =>
+    this.involvedOps = new Set(
+      counterexamples.flatMap(({ operations }) =>
         operations.flatMap(({ invoke, complete }) => (complete === null ? [invoke] : [invoke, complete])),
       ),
     );
@@ -169,18 +169,23 @@ const RUN_FILES = [
 ];
 
 /**
- * Opens a run folder or history. If `said` has arguments for `check`, the recorded verdict is ignored. Throws
+ * Opens a run folder or history. If `checkArguments` has arguments for `check`, the recorded verdict is ignored. Throws
  * `NoRunOrHistoryError` or a file system error.
  */
-export function openRun(path: string, said: readonly string[] = []): Run {
+export function openRun(path: string, checkArguments: readonly string[] = []): Run {
   if (path !== '-' && !existsSync(path))
     throw new NoRunOrHistoryError(`no run at ${path}: run a plan first, or name a run's folder or a history`);
   const isFolder = path !== '-' && statSync(path).isDirectory();
   const folder = isFolder || RUN_FILES.includes(basename(path)) ? findRunFolder(path) : undefined;
   if (folder !== undefined)
-    return new Run(path, said.length > 0 ? undefined : folder, historyOf(folder.history), said);
+    return new Run(
+      path,
+      checkArguments.length > 0 ? undefined : folder,
+      historyOf(folder.history),
+      checkArguments,
+    );
   try {
-    return new Run(path, undefined, historyOf(resolveHistoryPath(path)), said);
+    return new Run(path, undefined, historyOf(resolveHistoryPath(path)), checkArguments);
   } catch (error) {
     if (!(error instanceof NoHistoryError)) throw error;
     throw new NoRunOrHistoryError(

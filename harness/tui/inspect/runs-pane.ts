@@ -14,7 +14,7 @@ import { expectationSpan, verdictSpan } from './words.ts';
 const YIELD_INTERVAL_MS = 8;
 
 export interface RunsActions {
-  open(path: string): void;
+  openRun(path: string): void;
   /** Opens the comparison of two runs. */
   compare(one: string, other: string): void;
 }
@@ -64,7 +64,7 @@ export class RunsPane implements Pane {
     const top = this.#cursor.firstVisibleIndex(length, height);
     const widths = widthsFor(columns);
     const head = [
-      cell('   when', widths.when + 3, 'dim'),
+      cell('   when', widths.startTime + 3, 'dim'),
       cell('verdict', VERDICT_WIDTH + EXPECTATION_WIDTH, 'dim'),
       cell('plan', widths.plan, 'dim'),
       numberCell('seed', SEED_WIDTH, 'dim'),
@@ -86,7 +86,7 @@ export class RunsPane implements Pane {
     if (place === undefined) return false;
     switch (name) {
       case 'return':
-        this.#actions.open(place.path);
+        this.#actions.openRun(place.path);
         return true;
       case 'd':
         this.#markForComparison(place);
@@ -112,41 +112,41 @@ export class RunsPane implements Pane {
     this.#isClosed = true;
   }
 
-  #markForComparison(place: RunLocation): void {
+  #markForComparison(runLocation: RunLocation): void {
     const marked = this.#markedRun;
     if (marked === undefined) {
-      this.#markedRun = place;
+      this.#markedRun = runLocation;
       this.#host.showMessage('marked; press d on another run to compare');
       return;
     }
     this.#markedRun = undefined;
-    if (marked !== place) this.#actions.compare(marked.path, place.path);
+    if (marked !== runLocation) this.#actions.compare(marked.path, runLocation.path);
   }
 
-  #runLine(place: RunLocation, at: number, widths: ColumnWidths): Line {
+  #runLine(runLocation: RunLocation, at: number, widths: ColumnWidths): Line {
     const isChosen = at === this.#cursor.position;
-    const state = (this.#states[at] ??= stateOf(place));
+    const state = (this.#states[at] ??= stateOf(runLocation));
     const begin = [
       span(isChosen ? '▶' : ' ', 'bold'),
-      span(place === this.#markedRun ? 'd' : ' ', 'fault'),
-      span(place.isLatest ? '*' : ' ', 'bold'),
+      span(runLocation === this.#markedRun ? 'd' : ' ', 'fault'),
+      span(runLocation.isLatest ? '*' : ' ', 'bold'),
     ];
     if ('problem' in state) {
       return [
         ...begin,
-        cell(formatLocalTime(place.started, widths.when), widths.when, 'dim'),
+        cell(formatLocalTime(runLocation.startedAt, widths.startTime), widths.startTime, 'dim'),
         cell('?', VERDICT_WIDTH, 'unsure'),
         cell(state.problem, EXPECTATION_WIDTH, 'unsure'),
-        span(place.name, isChosen ? 'bold' : 'plain'),
+        span(runLocation.name, isChosen ? 'bold' : 'plain'),
       ];
     }
     const { plan, seed, host, started, verdict, pattern, ops, interrupted } = state.headline;
-    const met = expectationSpan(state.headline);
+    const expectation = expectationSpan(state.headline);
     return [
       ...begin,
-      cell(formatLocalTime(new Date(started), widths.when), widths.when, 'dim'),
+      cell(formatLocalTime(new Date(started), widths.startTime), widths.startTime, 'dim'),
       cell(verdictSpan(verdict).text, VERDICT_WIDTH, verdictSpan(verdict).style),
-      cell(met.text, EXPECTATION_WIDTH, met.style),
+      cell(expectation.text, EXPECTATION_WIDTH, expectation.style),
       cell(plan, widths.plan, isChosen ? 'bold' : 'plain'),
       numberCell(String(seed), SEED_WIDTH),
       cell(`  ${host}`, HOST_WIDTH),
@@ -170,7 +170,7 @@ export class RunsPane implements Pane {
 }
 
 interface ColumnWidths {
-  readonly when: number;
+  readonly startTime: number;
   readonly plan: number;
   /** Whether there is room for the failure pattern after the columns. */
   readonly isWide: boolean;
@@ -185,15 +185,16 @@ const OPS_WIDTH = 9;
 /** Computes the column widths. Narrow terminals omit the year. */
 function widthsFor(columns: number): ColumnWidths {
   const isWide = columns >= 100;
-  const when = isWide ? 17 : 12;
-  const rest = columns - 3 - when - VERDICT_WIDTH - EXPECTATION_WIDTH - SEED_WIDTH - HOST_WIDTH - OPS_WIDTH;
-  return { when, plan: Math.max(12, Math.min(32, rest - (isWide ? 24 : 0))), isWide };
+  const startTimeWidth = isWide ? 17 : 12;
+  const rest =
+    columns - 3 - startTimeWidth - VERDICT_WIDTH - EXPECTATION_WIDTH - SEED_WIDTH - HOST_WIDTH - OPS_WIDTH;
+  return { startTime: startTimeWidth, plan: Math.max(12, Math.min(32, rest - (isWide ? 24 : 0))), isWide };
 }
 
 /** Formats a date in the local time zone. */
 function formatLocalTime(date: Date, width: number): string {
   if (Number.isNaN(date.getTime())) return '';
-  const two = (n: number): string => String(n).padStart(2, '0');
-  const text = `${date.getFullYear()}-${two(date.getMonth() + 1)}-${two(date.getDate())} ${two(date.getHours())}:${two(date.getMinutes())}`;
+  const padTwoDigits = (n: number): string => String(n).padStart(2, '0');
+  const text = `${date.getFullYear()}-${padTwoDigits(date.getMonth() + 1)}-${padTwoDigits(date.getDate())} ${padTwoDigits(date.getHours())}:${padTwoDigits(date.getMinutes())}`;
   return width < text.length ? text.slice(5) : text;
 }

@@ -17,7 +17,7 @@ export interface RunLocation {
   readonly name: string;
   readonly isLatest: boolean;
   /** The start time, parsed from the folder's name, or else the folder's modification time. */
-  readonly started: Date;
+  readonly startedAt: Date;
 }
 
 export interface RunSummary {
@@ -63,7 +63,7 @@ export function findRuns(root: string): readonly RunLocation[] {
       path,
       name: relative(root, path),
       isLatest: resolve(path) === latest,
-      started: stamp,
+      startedAt: stamp,
     }));
 }
 
@@ -103,8 +103,8 @@ function runsBelow(folder: string, depth: number): readonly string[] {
 /** Returns the timestamp in the folder's name, or else its modification time. */
 function timestampOf(path: string): Date {
   const [, day, hour, minute, second] = /^(\d{4}-\d\d-\d\d)T(\d\d)(\d\d)(\d\d)Z/.exec(basename(path)) ?? [];
-  const named = new Date(`${day}T${hour}:${minute}:${second}Z`);
-  return Number.isNaN(named.getTime()) ? statSync(path).mtime : named;
+  const dateFromName = new Date(`${day}T${hour}:${minute}:${second}Z`);
+  return Number.isNaN(dateFromName.getTime()) ? statSync(path).mtime : dateFromName;
 }
 
 function latestOf(root: string): string | undefined {

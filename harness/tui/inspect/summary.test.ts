@@ -10,8 +10,8 @@ let folder: string;
 let runFolder: string;
 beforeAll(async () => {
   folder = mkdtempSync(join(tmpdir(), 'faultline-summary-'));
-  const started = '2026-01-31T23:59:00.000Z';
-  runFolder = await writeRun(folder, 'run', { plan: 'stale', seed: 7, started, history: staleRead('1') });
+  const startedAt = '2026-01-31T23:59:00.000Z';
+  runFolder = await writeRun(folder, 'run', { plan: 'stale', seed: 7, startedAt, history: staleRead('1') });
 });
 afterAll(() => rmSync(folder, { recursive: true }));
 

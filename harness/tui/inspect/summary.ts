@@ -112,12 +112,12 @@ function statsLines({ checks }: CheckFindings): readonly Line[] {
     | undefined;
   if (stats?.functions === undefined) return [];
   const rows = [...Object.entries(stats.functions), ['all', stats.total] as const];
-  const wide = Math.max(10, ...rows.map(([f]) => Math.min(20, f.length)));
+  const columnWidth = Math.max(10, ...rows.map(([f]) => Math.min(20, f.length)));
   const head = ['ok', 'fail', 'unknown', 'p50', 'p99', 'max'];
   return [
-    [cell('operations', wide, 'dim'), ...head.map((name) => numberCell(name, 10, 'dim'))],
+    [cell('operations', columnWidth, 'dim'), ...head.map((name) => numberCell(name, 10, 'dim'))],
     ...rows.map(([f, { ok, fail, info, open, latency }]): Line => [
-      cell(f, wide),
+      cell(f, columnWidth),
       ...[ok, fail, info + open].map((n) => numberCell(count(n), 10)),
       ...(latency === null
         ? []

@@ -63,7 +63,7 @@ test('timeline bars preserve overlap and order, and pending operations are open-
 });
 
 test('timeline positions preserve the order of events, and bars stay on the screen', () => {
-  const some = fc.array(
+  const operationsArbitrary = fc.array(
     fc.tuple(fc.integer({ min: 0, max: 5 }), fc.boolean(), fc.string({ maxLength: 40 })),
     {
       minLength: 1,
@@ -71,7 +71,7 @@ test('timeline positions preserve the order of events, and bars stay on the scre
     },
   );
   fc.assert(
-    fc.property(some, fc.integer({ min: 20, max: 200 }), (drawnOps, width) => {
+    fc.property(operationsArbitrary, fc.integer({ min: 20, max: 200 }), (drawnOps, width) => {
       let index = 0;
       const open: { id: number; process: string; text: string; end: number | null }[] = [];
       for (const [overlap, isOpen, text] of drawnOps) {
@@ -82,10 +82,10 @@ test('timeline positions preserve the order of events, and bars stay on the scre
       }
       const operations = open.map(({ id, end, process, text }) => operation(id, end, process, text));
       const counterexample = counterexampleOf(operations, operations.at(-1)!.id);
-      const { placed } = layoutOf(counterexample, width);
-      for (const one of placed) {
+      const { placedOperations } = layoutOf(counterexample, width);
+      for (const one of placedOperations) {
         expect(one.left).toBeLessThan(one.right);
-        for (const other of placed) {
+        for (const other of placedOperations) {
           const isBefore = one.operation.end !== null && one.operation.end < other.operation.id;
           expect(one.right < other.left).toBe(isBefore);
         }
@@ -93,7 +93,7 @@ test('timeline positions preserve the order of events, and bars stay on the scre
       const lines = timelineLines(
         layoutOf(counterexample, width),
         counterexample.blocked,
-        { statuses: new Map(), current: undefined },
+        { statuses: new Map(), currentOperation: undefined },
         undefined,
         0,
         width,
@@ -110,9 +110,10 @@ test.each([5, 40])(
       operation(2 * n, 2 * n + 1, '0', `put x "a long value ${n}" → ok`),
     );
     const failing = operation(2 * length, 2 * length + 1, '1', 'get x → "stale"');
-    const { left, right } = layoutOf(counterexampleOf([...earlier, failing], failing.id), 80 - 13).placed.at(
-      -1,
-    )!;
+    const { left, right } = layoutOf(
+      counterexampleOf([...earlier, failing], failing.id),
+      80 - 13,
+    ).placedOperations.at(-1)!;
     expect(right - left).toBeGreaterThanOrEqual(`├✗ ${failing.text}┤`.length);
   },
 );

@@ -8,7 +8,7 @@ import type { FaultWindow } from './windows.ts';
 
 export const TIMELINE_LABEL = 13;
 /** The minimum number of columns between two consecutive events. */
-const MIN_GAP = 2;
+const MIN_GAP_COLUMNS = 2;
 const WIDEST_LABEL = 28;
 
 export interface PlacedOperation {
@@ -19,7 +19,7 @@ export interface PlacedOperation {
 
 export interface Layout {
   readonly processes: readonly string[];
-  readonly placed: readonly PlacedOperation[];
+  readonly placedOperations: readonly PlacedOperation[];
   readonly width: number;
   /** Maps a time in ms to a column. */
   column(ms: number): number;
@@ -33,7 +33,7 @@ export function layoutOf({ operations, blocked }: Counterexample, width: number)
   );
   const place = new Map(moments.map((moment, at) => [moment, at]));
   const last = moments.length;
-  const gaps = new Array<number>(last).fill(MIN_GAP);
+  const gaps = new Array<number>(last).fill(MIN_GAP_COLUMNS);
   const ends = operations.map((operation) => ({
     operation,
     from: place.get(operation.id)!,
@@ -47,15 +47,15 @@ export function layoutOf({ operations, blocked }: Counterexample, width: number)
   for (const { operation, from, until } of [...ends].sort(
     (a, b) => isFailing(b) - isFailing(a) || a.until - b.until,
   )) {
-    const wanted = Math.min(WIDEST_LABEL, operation.text.length) + 6;
-    const missing = wanted - widthBetween(from, until);
+    const wantedWidth = Math.min(WIDEST_LABEL, operation.text.length) + 6;
+    const missing = wantedWidth - widthBetween(from, until);
     const room = Math.max(0, width - 2 - total());
-    const more = operation.id === blocked ? missing : Math.min(missing, room);
-    if (more > 0) gaps[until - 1] = gaps[until - 1]! + more;
+    const extraWidth = operation.id === blocked ? missing : Math.min(missing, room);
+    if (extraWidth > 0) gaps[until - 1] = gaps[until - 1]! + extraWidth;
   }
   // Distribute the remaining width evenly.
-  const over = width - 2 - total();
-  if (over > 0) for (const at of gaps.keys()) gaps[at] = gaps[at]! + Math.floor(over / last);
+  const spareWidth = width - 2 - total();
+  if (spareWidth > 0) for (const at of gaps.keys()) gaps[at] = gaps[at]! + Math.floor(spareWidth / last);
   const columns = [0];
   for (const gap of gaps) columns.push(columns.at(-1)! + gap);
   const times = operations.flatMap(({ id, end, from, until }) => [
@@ -65,7 +65,7 @@ export function layoutOf({ operations, blocked }: Counterexample, width: number)
   times.sort((a, b) => a.ms - b.ms || a.column - b.column);
   return {
     processes: [...new Set([...operations].sort((a, b) => a.id - b.id).map(({ process }) => process))],
-    placed: ends.map(({ operation, from, until }) => ({
+    placedOperations: ends.map(({ operation, from, until }) => ({
       operation,
       left: columns[from]!,
       right: columns[until]!,
@@ -87,7 +87,7 @@ export interface Progress {
   /** The state of each operation after a step: its 1-based place in the order, or whether it can come next. */
   readonly statuses: ReadonlyMap<number, OperationStatus>;
   /** The operation that this step added to the order. */
-  readonly current: number | undefined;
+  readonly currentOperation: number | undefined;
 }
 
 export type OperationStatus =
@@ -102,7 +102,7 @@ export function progressOf(order: LinearizationOrder, step: number): Progress {
     standing.set(operation, { kind: possible ? 'possible' : 'impossible' });
   for (const [nth, { operation }] of order.steps.slice(0, step + 1).entries())
     if (operation !== undefined) standing.set(operation, { kind: 'placed', nth });
-  return { statuses: standing, current: now?.operation };
+  return { statuses: standing, currentOperation: now?.operation };
 }
 
 /** Renders one row per process, scrolled horizontally to start at column `from`. */
@@ -118,11 +118,11 @@ export function timelineLines(
   return layout.processes.map((process): Line => {
     const spans: Span[] = [];
     let at = 0;
-    const mine = layout.placed
+    const processOperations = layout.placedOperations
       .filter(({ operation }) => operation.process === process)
       .sort((a, b) => a.left - b.left);
-    for (const one of mine) {
-      const next = mine.find(({ left }) => left > one.left)?.left ?? layout.width;
+    for (const one of processOperations) {
+      const next = processOperations.find(({ left }) => left > one.left)?.left ?? layout.width;
       const right = Math.min(one.right + 1, Math.max(next, one.left + 1));
       spans.push(span(' '.repeat(Math.max(0, one.left - at))));
       spans.push(renderBar(one, right - one.left, blocked, progress, selected));
@@ -141,7 +141,7 @@ function renderBar(
   { operation }: PlacedOperation,
   width: number,
   blocked: number,
-  { statuses, current }: Progress,
+  { statuses, currentOperation }: Progress,
   selected: number | undefined,
 ): Span {
   const { id, text, end } = operation;
@@ -164,7 +164,7 @@ function renderBar(
   const label = widthOf(fitToWidth([span(safe)], room)) === 0 ? '' : truncateToWidth(safe, room);
   const filled = `${left}${label}${fill.repeat(Math.max(0, room - span(label).width))}${width > 1 ? right : ''}`;
   const style: Style =
-    id === current
+    id === currentOperation
       ? 'chosen'
       : id === blocked
         ? 'bad'
@@ -185,20 +185,20 @@ function truncateToWidth(text: string, room: number): string {
     .trimEnd();
 }
 
-/** Renders a row for each fault that overlaps `range`, up to `most` rows. */
+/** Renders a row for each fault that overlaps `range`, up to `maxRows` rows. */
 export function faultRows(
   layout: Layout,
   windows: readonly FaultWindow[],
   from: number,
   width: number,
   range: { readonly from: number; readonly until: number },
-  most: number,
+  maxRows: number,
 ): readonly Line[] {
   const columns = Math.max(1, width - TIMELINE_LABEL);
   const on = windows.filter(
     (window) => window.wasOn && window.from / 1e6 <= range.until && window.until / 1e6 >= range.from,
   );
-  return on.slice(0, most).map((window): Line => {
+  return on.slice(0, maxRows).map((window): Line => {
     const left = window.from / 1e6 <= range.from ? 0 : layout.column(window.from / 1e6);
     const right = window.until / 1e6 >= range.until ? layout.width : layout.column(window.until / 1e6) + 1;
     const width = Math.max(1, right - left);
@@ -229,17 +229,17 @@ export function scaleLine(range: { readonly from: number; readonly until: number
 /** Returns `columns` columns of a line, starting at column `from`. */
 function sliceColumns(spans: readonly Span[], from: number, columns: number): Line {
   if (from === 0) return fitToWidth(spans, columns);
-  const kept: Span[] = [];
+  const keptSpans: Span[] = [];
   let at = 0;
   for (const one of spans) {
     const [left, right] = [at, at + one.width];
     at = right;
     if (right <= from) continue;
-    if (left >= from) kept.push(one);
+    if (left >= from) keptSpans.push(one);
     else {
       // This can be off by one column for wide characters, which are rare in bars.
-      kept.push(span([...one.text].slice(from - left).join(''), one.style));
+      keptSpans.push(span([...one.text].slice(from - left).join(''), one.style));
     }
   }
-  return fitToWidth(kept, columns);
+  return fitToWidth(keptSpans, columns);
 }

@@ -41,13 +41,13 @@ function windowsOf(faults: readonly Fault[]): readonly FaultWindow[] {
     number: at + 1,
     lane: fault.lane,
     name: fault.name,
-    about: fault.about ?? describeTargets(fault),
+    about: fault.description ?? describeTargets(fault),
     requested: fault.from,
     from: displayedStartTime(fault),
     until:
-      fault.until ??
+      fault.endTime ??
       (wasActive(fault) || fault.outcome === 'starting' ? Infinity : displayedStartTime(fault)),
-    observed: fault.observed,
+    observed: fault.tookEffect,
     wasOn: wasActive(fault),
     problem: fault.problem,
   }));

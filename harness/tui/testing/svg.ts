@@ -4,7 +4,7 @@ import type { Colour, CellStyle, StyledRun } from './terminal.ts';
 /** Cell size and margins in px. */
 const CELL_WIDTH = 8.4;
 const CELL_HEIGHT = 18;
-const MARGIN = 14;
+const MARGIN_PIXELS = 14;
 const TITLE_BAR_HEIGHT = 26;
 
 const FOREGROUND_COLOUR = '#d4d7dd';
@@ -21,15 +21,15 @@ export interface SvgOptions {
 }
 
 export function renderSvg(rows: readonly (readonly StyledRun[])[], { title, columns }: SvgOptions): string {
-  const width = Math.ceil(columns * CELL_WIDTH + 2 * MARGIN);
-  const height = Math.ceil(rows.length * CELL_HEIGHT + TITLE_BAR_HEIGHT + MARGIN);
+  const width = Math.ceil(columns * CELL_WIDTH + 2 * MARGIN_PIXELS);
+  const height = Math.ceil(rows.length * CELL_HEIGHT + TITLE_BAR_HEIGHT + MARGIN_PIXELS);
   const lines = rows.flatMap((runs, row) => runs.flatMap((run) => drawRun(run, row)));
   return [
     `<svg xmlns="http://www.w3.org/2000/svg" viewBox="0 0 ${width} ${height}" width="${width}" height="${height}" role="img" aria-label="${escapeXml(title)}" font-family="ui-monospace, 'DejaVu Sans Mono', Menlo, Consolas, monospace" font-size="14">`,
     `<rect width="${width}" height="${height}" rx="8" fill="${BACKGROUND_COLOUR}"/>`,
     ...['#e0605e', '#e2b95b', '#8fc36b'].map(
       (colour, at) =>
-        `<circle cx="${MARGIN + 6 + at * 18}" cy="${TITLE_BAR_HEIGHT / 2}" r="5" fill="${colour}"/>`,
+        `<circle cx="${MARGIN_PIXELS + 6 + at * 18}" cy="${TITLE_BAR_HEIGHT / 2}" r="5" fill="${colour}"/>`,
     ),
     `<text x="${width / 2}" y="${TITLE_BAR_HEIGHT / 2 + 5}" text-anchor="middle" fill="#7c828e">${escapeXml(title)}</text>`,
     ...lines,
@@ -40,7 +40,7 @@ export function renderSvg(rows: readonly (readonly StyledRun[])[], { title, colu
 
 function drawRun({ column, width, text, style }: StyledRun, row: number): string[] {
   const { foreground, background } = coloursOf(style);
-  const x = roundPixels(MARGIN + column * CELL_WIDTH);
+  const x = roundPixels(MARGIN_PIXELS + column * CELL_WIDTH);
   const top = TITLE_BAR_HEIGHT + row * CELL_HEIGHT;
   const length = roundPixels(width * CELL_WIDTH);
   const parts: string[] = [];

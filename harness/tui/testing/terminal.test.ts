@@ -15,24 +15,26 @@ function startShell(script: string, size = { columns: 40, rows: 5 }): Terminal {
 
 it('in the test terminal, text that a command has erased is in the raw output but not on the screen', async () => {
   const terminal = startShell(`printf 'first\\033[2J\\033[Hsecond'; read answer; echo "got $answer"; exit 3`);
-  expect(await terminal.until('second')).not.toContain('first');
+  expect(await terminal.waitForScreen('second')).not.toContain('first');
   expect(terminal.raw()).toContain('first');
   terminal.type('yes\r');
-  await terminal.until('got yes');
-  expect(await terminal.exited).toBe(3);
+  await terminal.waitForScreen('got yes');
+  expect(await terminal.whenExited).toBe(3);
   expect(terminal.lines()).toHaveLength(5);
 });
 
 it('a command in the test terminal sees the initial size and each resize', async () => {
   const terminal = startShell(`trap 'stty size' WINCH; stty size; while :; do sleep 0.05; done`);
-  await terminal.until('5 40');
+  await terminal.waitForScreen('5 40');
   terminal.resize(60, 7);
-  await terminal.until('7 60');
+  await terminal.waitForScreen('7 60');
 });
 
 it('a timeout while waiting on the test terminal reports the content of the screen', async () => {
   const terminal = startShell('echo something else');
-  await expect(terminal.until('the thing')).rejects.toThrow(/never showed the thing[^]*something else/);
+  await expect(terminal.waitForScreen('the thing')).rejects.toThrow(
+    /never showed the thing[^]*something else/,
+  );
 });
 
 it.runIf(process.platform === 'linux')(
@@ -42,7 +44,7 @@ it.runIf(process.platform === 'linux')(
     terminal.type('\r');
     // Blocks the event loop until the command has exited, so that the output and the hangup are pending together.
     execFileSync('tail', ['--pid', String(terminal.pid), '--sleep-interval', '0.02', '-f', '/dev/null']);
-    await terminal.exited;
+    await terminal.whenExited;
     expect(terminal.text()).toContain('the end');
   },
 );

@@ -60,7 +60,7 @@ function drainOutput(fd: number, receive: (bytes: Buffer) => void): void {
 
 export class Terminal {
   /** Resolves to the exit code, or to 128 plus the signal number. */
-  readonly exited: Promise<number>;
+  readonly whenExited: Promise<number>;
   /** The command's process ID. */
   readonly pid: number;
   readonly #pty: ReturnType<typeof spawn>;
@@ -93,20 +93,20 @@ export class Terminal {
       this.#pendingChunkCount++;
       this.#screen.write(data, () => {
         this.#pendingChunkCount--;
-        for (const heard of [...this.#changeListeners]) heard();
+        for (const listener of [...this.#changeListeners]) listener();
       });
     };
     this.#pty.onData(receive);
     // After a hangup, libuv takes a short read for the end of the stream, although a terminal may hold more output.
     const master = this.#pty as unknown as EventEmitter & { readonly fd: number };
     master.on('end', () => drainOutput(master.fd, receive));
-    this.exited = new Promise((resolve) => {
+    this.whenExited = new Promise((resolve) => {
       this.#pty.onExit(({ exitCode, signal }) => {
         // Wait until the emulator has processed the last output.
         this.#screen.write('', () => {
           this.#hasExited = true;
           resolve(signal ? 128 + signal : exitCode);
-          for (const heard of [...this.#changeListeners]) heard();
+          for (const listener of [...this.#changeListeners]) listener();
         });
       });
     });
@@ -170,16 +170,19 @@ export class Terminal {
   }
 
   /**
-   * Resolves to the screen text once it matches `what`. Rejects, with the screen in the message, if the timeout passes
+   * Resolves to the screen text once it matches `expected`. Rejects, with the screen in the message, if the timeout passes
    * or the command exits first.
    */
-  async until(what: string | RegExp | ((screen: string) => boolean), timeout = 120_000): Promise<string> {
+  async waitForScreen(
+    expected: string | RegExp | ((screen: string) => boolean),
+    timeout = 120_000,
+  ): Promise<string> {
     const shows = (screen: string): boolean =>
-      typeof what === 'function'
-        ? what(screen)
-        : typeof what === 'string'
-          ? screen.includes(what)
-          : what.test(screen);
+      typeof expected === 'function'
+        ? expected(screen)
+        : typeof expected === 'string'
+          ? screen.includes(expected)
+          : expected.test(screen);
     return new Promise((resolve, reject) => {
       const settle = (done: () => void): void => {
         clearTimeout(timer);
@@ -190,10 +193,10 @@ export class Terminal {
         const screen = this.text();
         if (shows(screen)) settle(() => resolve(screen));
         else if (this.#hasExited)
-          settle(() => reject(new Error(`the command ended and never showed ${what}:\n${screen}`)));
+          settle(() => reject(new Error(`the command ended and never showed ${expected}:\n${screen}`)));
       };
       const timer = setTimeout(
-        () => settle(() => reject(new Error(`not shown in ${timeout} ms: ${what}\n${this.text()}`))),
+        () => settle(() => reject(new Error(`not shown in ${timeout} ms: ${expected}\n${this.text()}`))),
         timeout,
       );
       this.#changeListeners.add(style);
@@ -201,15 +204,15 @@ export class Terminal {
     });
   }
 
-  /** Like `until`, but matches only a complete frame drawn at the current size. */
-  async frame(what: string | RegExp | ((screen: string) => boolean), timeout?: number): Promise<string> {
+  /** Like `waitForScreen`, but matches only a complete frame drawn at the current size. */
+  async frame(expected: string | RegExp | ((screen: string) => boolean), timeout?: number): Promise<string> {
     const shows = (screen: string): boolean =>
-      typeof what === 'function'
-        ? what(screen)
-        : typeof what === 'string'
-          ? screen.includes(what)
-          : what.test(screen);
-    return this.until(
+      typeof expected === 'function'
+        ? expected(screen)
+        : typeof expected === 'string'
+          ? screen.includes(expected)
+          : expected.test(screen);
+    return this.waitForScreen(
       (screen) =>
         this.#pendingChunkCount === 0 &&
         this.#rawOutput.length > this.#outputLengthAtResize &&
@@ -217,7 +220,7 @@ export class Terminal {
         shows(screen),
       timeout,
     ).catch((error: unknown) => {
-      throw new Error(`no frame with ${what}`, { cause: error });
+      throw new Error(`no frame with ${expected}`, { cause: error });
     });
   }
 

@@ -15,9 +15,9 @@ const idOf = (key: string, value: string | undefined): string => JSON.stringify(
 /** Returns the exchanges with `revisions` on their transactions. They must be in the order of their calls. */
 export function withRevisions(
   exchanges: readonly RequestWithResponse[],
-  watched: readonly KeyChange[],
+  watchedChanges: readonly KeyChange[],
 ): readonly RequestWithResponse[] {
-  const { changesAt, acknowledged, last } = evidenceOf(exchanges, watched);
+  const { changesAt, acknowledged, last } = evidenceOf(exchanges, watchedChanges);
   const revisionsOf = new Map<string, number[]>();
   for (const [revision, ids] of changesAt) for (const id of ids) addToList(revisionsOf, id, revision);
   const writers = new Map<string, RequestWithResponse[]>();
@@ -27,16 +27,17 @@ export function withRevisions(
     if (!changesAt.has(revision) && !acknowledged.has(revision)) unseen.push(revision);
 
   const possible = (exchange: RequestWithResponse): readonly number[] | undefined => {
-    const own = changesOf(exchange);
+    const ownChanges = changesOf(exchange);
     if (exchange.response !== undefined) return isWrite(exchange) ? [exchange.response.revision] : [];
-    const seen = [...new Set([...own].flatMap((id) => revisionsOf.get(id) ?? []))].filter(
-      (revision) => !acknowledged.has(revision) && [...changesAt.get(revision)!].every((id) => own.has(id)),
+    const seen = [...new Set([...ownChanges].flatMap((id) => revisionsOf.get(id) ?? []))].filter(
+      (revision) =>
+        !acknowledged.has(revision) && [...changesAt.get(revision)!].every((id) => ownChanges.has(id)),
     );
     // If only this request writes a value that was seen, it took effect exactly there.
-    const isSeen = [...own].some(
+    const isSeen = [...ownChanges].some(
       (id) => !id.endsWith(',null]') && writers.get(id)!.length === 1 && revisionsOf.has(id),
     );
-    if (isSeen || own.size === 0) return seen;
+    if (isSeen || ownChanges.size === 0) return seen;
     return unseen.length > MAX_REVISIONS ? undefined : [...seen, ...unseen].sort((a, b) => a - b);
   };
 
@@ -57,13 +58,13 @@ export function withRevisions(
 }
 
 /** `acknowledged` holds the revisions that answered writes created, and `last` is the highest one that matters. */
-function evidenceOf(exchanges: readonly RequestWithResponse[], watched: readonly KeyChange[]) {
+function evidenceOf(exchanges: readonly RequestWithResponse[], watchedChanges: readonly KeyChange[]) {
   const changesAt = new Map<number, Set<string>>();
   const acknowledged = new Set<number>();
   const note = ({ key, value, revision }: KeyChange): void => {
     changesAt.set(revision, (changesAt.get(revision) ?? new Set<string>()).add(idOf(key, value)));
   };
-  watched.forEach(note);
+  watchedChanges.forEach(note);
   let last = 1;
   for (const exchange of exchanges) {
     const { request, response } = exchange;

@@ -27,7 +27,12 @@ function diskWith(onDone: (token: DiskToken) => void): {
 }
 
 function chunkOn(disk: SimDisk, compactAfter = 10_000): Chunk {
-  return new Chunk(disk, 7, { size: 1024, strong: true, compactAfter, onCompacted: () => undefined });
+  return new Chunk(disk, 7, {
+    size: 1024,
+    isStronglyConsistent: true,
+    compactAfter,
+    onCompacted: () => undefined,
+  });
 }
 
 /** Returns a chunk with three mutations on disk, two of them committed. */
@@ -54,17 +59,21 @@ describe.each([
 ])('%s', (_, compactAfter) => {
   test('GFS chunkserver recovery restores a chunk, and keeps mutations that may be uncommitted as pending', () => {
     const { disk } = chunkWithMutations(compactAfter);
-    const again = chunkOn(disk);
-    expect(again.recover(true)).toEqual({ torn: 0 });
-    expect({ version: again.version, begun: again.lastBeginVersion, last: again.last }).toEqual({
+    const recoveredChunk = chunkOn(disk);
+    expect(recoveredChunk.recover(true)).toEqual({ torn: 0 });
+    expect({
+      version: recoveredChunk.version,
+      begun: recoveredChunk.lastBeginVersion,
+      last: recoveredChunk.lastSerial,
+    }).toEqual({
       version: 3,
       begun: 3,
       last: 3,
     });
-    again.commitTo(3);
-    expect(contentOf(again)).toBe('ONE-two');
-    expect(again.lastMutationOf(11)).toMatchObject({ seq: 2, offset: 0 });
-    expect(again.lastMutationOf(12)).toMatchObject({ seq: 5, offset: 3 });
+    recoveredChunk.commitTo(3);
+    expect(contentOf(recoveredChunk)).toBe('ONE-two');
+    expect(recoveredChunk.lastMutationOf(11)).toMatchObject({ seq: 2, offset: 0 });
+    expect(recoveredChunk.lastMutationOf(12)).toMatchObject({ seq: 5, offset: 3 });
   });
 
   test('a flipped bit in a GFS chunk file is either detected or affects no mutation', () => {
@@ -72,11 +81,11 @@ describe.each([
     for (let offset = 0; offset < size; offset++) {
       const { disk } = chunkWithMutations(compactAfter);
       disk.flipBit(FILE, offset, offset % 8);
-      const again = chunkOn(disk);
-      const found = again.recover(true);
+      const recoveredChunk = chunkOn(disk);
+      const found = recoveredChunk.recover(true);
       if (found !== undefined && 'damagedAt' in found) continue;
-      again.commitTo(3);
-      expect({ offset, text: contentOf(again), last: again.last }).toEqual({
+      recoveredChunk.commitTo(3);
+      expect({ offset, text: contentOf(recoveredChunk), last: recoveredChunk.lastSerial }).toEqual({
         offset,
         text: 'ONE-two',
         last: 3,
@@ -89,24 +98,29 @@ test('GFS chunkserver recovery drops a torn write at any position and keeps the 
   const whole = chunkWithMutations();
   whole.chunk.prepare([4, 'write', 0, 11, 3, textToBytes('torn')]);
   const sizes = whole.disk.read(FILE)!.length - chunkWithMutations().disk.read(FILE)!.length;
-  for (let torn = 1; torn < sizes; torn++) {
+  for (let tornBytes = 1; tornBytes < sizes; tornBytes++) {
     const { chunk, disk } = chunkWithMutations();
     chunk.prepare([4, 'write', 0, 11, 3, textToBytes('torn')]);
-    disk.crash(() => ({ operations: 0, torn }));
-    const again = chunkOn(disk);
-    const found = again.recover(true);
+    disk.crash(() => ({ operations: 0, tornBytes }));
+    const recoveredChunk = chunkOn(disk);
+    const found = recoveredChunk.recover(true);
     // Recovery succeeds: after the last complete mutation, only the end-of-sync marker is missing.
     expect(found).toBeDefined();
-    expect([3, 4]).toContain(again.last);
-    again.commitTo(3);
-    expect(contentOf(again)).toBe('ONE-two');
+    expect([3, 4]).toContain(recoveredChunk.lastSerial);
+    recoveredChunk.commitTo(3);
+    expect(contentOf(recoveredChunk)).toBe('ONE-two');
   }
 });
 
 test('GFS chunkserver recovery drops a long write that is torn in its data or at its end', () => {
   const data = Uint8Array.from({ length: 100_000 }, (_, at) => at * 7);
-  const options = { size: 200_000, strong: true, compactAfter: 1_000_000, onCompacted: () => undefined };
-  for (const [operations, torn, last] of [
+  const options = {
+    size: 200_000,
+    isStronglyConsistent: true,
+    compactAfter: 1_000_000,
+    onCompacted: () => undefined,
+  };
+  for (const [operations, tornBytes, last] of [
     [0, 1, 3],
     [1, 0, 3],
     [1, 70_000, 3],
@@ -115,10 +129,14 @@ test('GFS chunkserver recovery drops a long write that is torn in its data or at
   ] as const) {
     const { chunk, disk } = chunkWithMutations();
     chunk.file.append({ op: [4, 'write', 0, 11, 3] }, data);
-    disk.crash(() => ({ operations, torn }));
+    disk.crash(() => ({ operations, tornBytes }));
     const again = new Chunk(disk, 7, options);
     expect(again.recover(true)).toBeDefined();
-    expect({ operations, torn, last: again.last }).toEqual({ operations, torn, last });
+    expect({ operations, torn: tornBytes, last: again.lastSerial }).toEqual({
+      operations,
+      torn: tornBytes,
+      last,
+    });
     again.commitTo(4);
     expect(again.read(0, 200_000).length).toBe(last === 4 ? 100_000 : 'ONE-two'.length);
     if (last === 4) expect(Buffer.from(again.read(0, 200_000)).equals(Buffer.from(data))).toBe(true);
@@ -127,7 +145,12 @@ test('GFS chunkserver recovery drops a long write that is torn in its data or at
 
 test('recovery of a long chunk file restores the committed content and leaves few mutations pending', () => {
   const { disk, flush } = diskWith((token) => void chunk.file.onDiskCompletion(token));
-  const options = { size: 8_000_000, strong: true, compactAfter: 100_000_000, onCompacted: () => undefined };
+  const options = {
+    size: 8_000_000,
+    isStronglyConsistent: true,
+    compactAfter: 100_000_000,
+    onCompacted: () => undefined,
+  };
   const chunk = new Chunk(disk, 7, options);
   chunk.raiseVersion(1, false);
   chunk.beginVersion(1, 0, 0, []);
@@ -139,7 +162,7 @@ test('recovery of a long chunk file restores the committed content and leaves fe
   flush();
   const again = new Chunk(disk, 7, options);
   again.recover(true);
-  expect(again.last).toBe(20);
+  expect(again.lastSerial).toBe(20);
   expect(again.commit).toBeLessThanOrEqual(chunk.commit);
   expect(again.tailBytes).toBeLessThanOrEqual(1_048_576 + 3 * length);
   again.commitTo(20);
@@ -155,21 +178,24 @@ test("a new GFS primary's first message keeps a secondary's matching mutations a
     [4, 'append', 7, 14, 1, textToBytes('kept')],
   ]);
   flush();
-  const again = chunkOn(disk);
-  again.recover(true);
-  again.commitTo(4);
-  expect(contentOf(again)).toBe('ONE-twokept');
-  expect(again.lastMutationOf(13)).toBeUndefined();
+  const recoveredChunk = chunkOn(disk);
+  recoveredChunk.recover(true);
+  recoveredChunk.commitTo(4);
+  expect(contentOf(recoveredChunk)).toBe('ONE-twokept');
+  expect(recoveredChunk.lastMutationOf(13)).toBeUndefined();
 });
 
 test('a crash while a new GFS primary starts never loses mutations that both replicas had', () => {
   const operations = 3;
-  for (let kept = 0; kept <= operations; kept++) {
+  for (let survivingOperations = 0; survivingOperations <= operations; survivingOperations++) {
     const { chunk, disk } = chunkWithMutations();
     chunk.beginVersion(4, 0, 3, chunk.tail);
-    disk.crash(() => ({ operations: kept, torn: 0 }));
-    const again = chunkOn(disk);
-    again.recover(true);
-    expect({ kept, last: again.last }).toEqual({ kept, last: 3 });
+    disk.crash(() => ({ operations: survivingOperations, tornBytes: 0 }));
+    const recoveredChunk = chunkOn(disk);
+    recoveredChunk.recover(true);
+    expect({ kept: survivingOperations, last: recoveredChunk.lastSerial }).toEqual({
+      kept: survivingOperations,
+      last: 3,
+    });
   }
 });

@@ -45,7 +45,7 @@ export class ChunkFile {
   #requestedSaves = 0;
   #durableSaves = 0;
   #pendingWrite: { readonly token: DiskToken; readonly upTo: number } | undefined;
-  readonly #waiting: { readonly from: number; readonly then: () => void }[] = [];
+  readonly #waiters: { readonly from: number; readonly callback: () => void }[] = [];
   #appendedBytes = 0;
 
   constructor(disk: Disk, handle: Handle) {
@@ -114,10 +114,10 @@ export class ChunkFile {
     this.#pendingWrite = { token, upTo: this.#requestedSaves };
   }
 
-  /** Calls `then` once everything appended so far is durable, either immediately or from `onDiskCompletion`. */
-  whenDurable(then: () => void): void {
-    if (this.#durableSaves === this.#requestedSaves) then();
-    else this.#waiting.push({ from: this.#requestedSaves, then });
+  /** Calls `callback` once everything appended so far is durable, either immediately or from `onDiskCompletion`. */
+  whenDurable(callback: () => void): void {
+    if (this.#durableSaves === this.#requestedSaves) callback();
+    else this.#waiters.push({ from: this.#requestedSaves, callback });
   }
 
   /** Handles a disk completion. Returns false if the token belongs to another file. */
@@ -126,14 +126,14 @@ export class ChunkFile {
     this.#durableSaves = this.#pendingWrite.upTo;
     this.#pendingWrite = undefined;
     if (this.#durableSaves < this.#requestedSaves) this.#sync();
-    while (this.#waiting.length > 0 && this.#waiting[0]!.from <= this.#durableSaves)
-      this.#waiting.shift()!.then();
+    while (this.#waiters.length > 0 && this.#waiters[0]!.from <= this.#durableSaves)
+      this.#waiters.shift()!.callback();
     return true;
   }
 
   /** Deletes the file and drops all pending `whenDurable` callbacks. */
   remove(): void {
-    this.#waiting.length = 0;
+    this.#waiters.length = 0;
     this.#pendingWrite = undefined;
     this.#disk.remove(this.#name);
   }

@@ -29,7 +29,7 @@ const COMMIT_FLUSH_BYTES = 1_048_576;
 
 export interface ChunkOptions {
   readonly size: number;
-  readonly strong: boolean;
+  readonly isStronglyConsistent: boolean;
   readonly compactAfter: number;
   readonly onCompacted: () => void;
 }
@@ -41,7 +41,7 @@ export class Chunk {
   version: Version = 0;
   /** True while the replica is waiting to receive its content from the primary. */
   isAwaitingContent = false;
-  damaged = false;
+  isDamaged = false;
   /** The latest version for which this replica received the primary's `begin` message. */
   lastBeginVersion: Version = 0;
   /**
@@ -62,7 +62,7 @@ export class Chunk {
     this.file = new ChunkFile(disk, handle);
   }
 
-  get last(): number {
+  get lastSerial(): number {
     return this.tail.reduce((last, [serial]) => Math.max(last, serial), this.commit);
   }
 
@@ -91,10 +91,10 @@ export class Chunk {
 
   /** Returns the content with the uncommitted tail applied. */
   contentWithTail(): Uint8Array {
-    const shown = new Uint8Array(this.end);
-    shown.set(this.read(0, this.length));
-    for (const [, , offset, , , data] of this.tail) if (data !== null) shown.set(data, offset);
-    return shown;
+    const visibleContent = new Uint8Array(this.end);
+    visibleContent.set(this.read(0, this.length));
+    for (const [, , offset, , , data] of this.tail) if (data !== null) visibleContent.set(data, offset);
+    return visibleContent;
   }
 
   /**
@@ -104,8 +104,8 @@ export class Chunk {
     client: ClientId,
   ): { readonly seq: number; readonly offset: number; readonly serial: number } | undefined {
     for (let at = this.tail.length - 1; at >= 0; at--) {
-      const [serial, kind, offset, by, seq] = this.tail[at]!;
-      if (by === client && kind !== 'pad') return { seq, offset, serial };
+      const [serial, kind, offset, mutationClient, seq] = this.tail[at]!;
+      if (mutationClient === client && kind !== 'pad') return { seq, offset, serial };
     }
     const session = this.#sessions.get(client);
     return session && { seq: session[0], offset: session[1], serial: this.commit };
@@ -136,13 +136,13 @@ export class Chunk {
   recover(verify: boolean): { readonly torn: number } | { readonly damagedAt: number } | undefined {
     const found = this.file.read(verify);
     if (found.state === 'damaged') {
-      this.damaged = true;
+      this.isDamaged = true;
       return { damagedAt: found.offset };
     }
     if (found.pieces.length === 0) return undefined;
     for (const piece of found.pieces) {
       if (!this.#replayPiece(piece)) {
-        this.damaged = true;
+        this.isDamaged = true;
         return { damagedAt: 0 };
       }
     }
@@ -185,27 +185,31 @@ export class Chunk {
    */
   beginVersion(version: Version, commit: number, last: number, tail: readonly Mutation[]): void {
     this.lastBeginVersion = version;
-    if (!this.#options.strong) {
+    if (!this.#options.isStronglyConsistent) {
       this.commit = last;
       this.file.append({ begun: version, keep: last });
       return;
     }
     this.commitTo(commit);
-    const news = tail.filter(([serial]) => serial > this.commit);
-    let same = 0;
-    while (same < news.length && same < this.tail.length && isSameMutation(news[same]!, this.tail[same]!))
-      same++;
-    const keep = same > 0 ? news[same - 1]![0] : this.commit;
-    this.tail = this.tail.slice(0, same);
+    const uncommitted = tail.filter(([serial]) => serial > this.commit);
+    let matchingLength = 0;
+    while (
+      matchingLength < uncommitted.length &&
+      matchingLength < this.tail.length &&
+      isSameMutation(uncommitted[matchingLength]!, this.tail[matchingLength]!)
+    )
+      matchingLength++;
+    const keep = matchingLength > 0 ? uncommitted[matchingLength - 1]![0] : this.commit;
+    this.tail = this.tail.slice(0, matchingLength);
     this.file.append({ begun: version, keep });
-    for (const mutation of news.slice(same)) this.prepare(mutation);
+    for (const mutation of uncommitted.slice(matchingLength)) this.prepare(mutation);
   }
 
   /** Adds the next mutation to the tail, or applies it directly in relaxed mode. */
   prepare(mutation: Mutation): void {
     const [serial, kind, offset, client, seq, data] = mutation;
     this.#bytesSinceCommit += data?.length ?? 0;
-    const isLong = this.#options.strong && this.#bytesSinceCommit >= COMMIT_FLUSH_BYTES;
+    const isLong = this.#options.isStronglyConsistent && this.#bytesSinceCommit >= COMMIT_FLUSH_BYTES;
     if (isLong) this.#bytesSinceCommit = 0;
     const op = [serial, kind, offset, client, seq];
     this.file.append({ op, ...(isLong && { commit: this.commit }) }, data ?? EMPTY_BYTES);
@@ -224,7 +228,7 @@ export class Chunk {
   #bytesSinceCommit = 0;
 
   #queueOrApply(mutation: Mutation): void {
-    if (this.#options.strong) this.tail.push(mutation);
+    if (this.#options.isStronglyConsistent) this.tail.push(mutation);
     else this.#apply(mutation);
   }
 
@@ -261,12 +265,19 @@ export class Chunk {
   }
 
   #rewriteFile(): void {
-    const { version, isAwaitingContent: learning, lastBeginVersion: begunVersion, commit } = this;
+    const { version, isAwaitingContent, lastBeginVersion: begunVersion, commit } = this;
     const length = this.#committedLength;
     const pieces: FilePiece[] = [
       {
         head: {
-          base: { version, learning, begun: begunVersion, commit, length, sessions: this.sessionList },
+          base: {
+            version,
+            learning: isAwaitingContent,
+            begun: begunVersion,
+            commit,
+            length,
+            sessions: this.sessionList,
+          },
         },
         bytes: EMPTY_BYTES,
       },
@@ -317,7 +328,7 @@ export class Chunk {
     }
     if (isCount(begun) && isCount(keep)) {
       this.lastBeginVersion = begun;
-      if (this.#options.strong) this.tail = this.tail.filter(([serial]) => serial <= keep);
+      if (this.#options.isStronglyConsistent) this.tail = this.tail.filter(([serial]) => serial <= keep);
       else this.commit = keep;
       return true;
     }

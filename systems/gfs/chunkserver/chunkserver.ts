@@ -111,14 +111,14 @@ export class Chunkserver implements Node {
 
   status(): NodeStatus {
     const chunks = [...this.serverState.chunks.values()];
-    const sum = (of: (chunk: (typeof chunks)[number]) => number): number =>
-      chunks.reduce((total, chunk) => total + of(chunk), 0);
+    const sum = (select: (chunk: (typeof chunks)[number]) => number): number =>
+      chunks.reduce((total, chunk) => total + select(chunk), 0);
     const commit = sum((chunk) => chunk.commit);
     return {
       role: 'chunkserver',
       term: 0,
       leader: MASTER,
-      logEnd: sum((chunk) => chunk.last),
+      logEnd: sum((chunk) => chunk.lastSerial),
       commit,
       applied: commit,
       facts: factsOfChunks(this.serverState, this.#servedVersions),

@@ -47,8 +47,8 @@ export class ClientRequestHandler {
   /** Stores a piece from a client or from the previous replica in the chain, and forwards it immediately. */
   onPush(push: PushMessage & { readonly type: 'push' }): void {
     const { id, offset, size, data, chain, origin } = push;
-    const { env, pushBuffer: pushed } = this.#serverState;
-    if (pushed.put(id, offset, size, data) > 0) env.reached('data-evicted');
+    const { env, pushBuffer } = this.#serverState;
+    if (pushBuffer.storePiece(id, offset, size, data) > 0) env.reached('data-evicted');
     const [next, ...rest] = chain;
     if (next !== undefined) this.#serverState.send(next, { ...push, chain: rest });
     else if (origin === env.id) this.onPushed(id, offset);
@@ -74,13 +74,16 @@ export class ClientRequestHandler {
   #read({ handle, version, offset, length }: ChunkRequest & { readonly f: 'read' }): Message {
     const { settings, bugs } = this.#serverState;
     const chunk = this.#serverState.chunks.get(handle);
-    if (chunk === undefined || chunk.damaged || chunk.isAwaitingContent) return { refused: 'unavailable' };
-    if (settings.strong) {
+    if (chunk === undefined || chunk.isDamaged || chunk.isAwaitingContent) return { refused: 'unavailable' };
+    if (settings.isStronglyConsistent) {
       const lead = this.#primaryOrRefusal(chunk, version);
       if (typeof lead === 'string') return { refused: lead };
-      const shown = bugs.has('append-visible-before-commit') ? chunk.contentWithTail() : undefined;
-      if (shown !== undefined) {
-        return { bytes: shown.slice(offset, offset + length), ok: { length: shown.length } };
+      const visibleContent = bugs.has('append-visible-before-commit') ? chunk.contentWithTail() : undefined;
+      if (visibleContent !== undefined) {
+        return {
+          bytes: visibleContent.slice(offset, offset + length),
+          ok: { length: visibleContent.length },
+        };
       }
     } else if (chunk.version < version && !bugs.has('stale-replica-served')) {
       this.#serverState.env.reached('stale-refused');
@@ -103,7 +106,8 @@ export class ClientRequestHandler {
       return;
     }
     const isOnce =
-      this.#serverState.settings.strong && !(f === 'append' && this.#serverState.bugs.has('no-append-dedup'));
+      this.#serverState.settings.isStronglyConsistent &&
+      !(f === 'append' && this.#serverState.bugs.has('no-append-dedup'));
     const before = isOnce ? chunk.lastMutationOf(client) : undefined;
     if (before !== undefined && before.seq >= seq) {
       this.#serverState.env.reached('dedup-hit');
@@ -126,15 +130,15 @@ export class ClientRequestHandler {
     lead: ChunkPrimary,
     before: { readonly seq: number; readonly serial: number } | undefined,
   ): void {
-    const { env, pushBuffer: pushed, settings } = this.#serverState;
+    const { env, pushBuffer, settings } = this.#serverState;
     const done = before?.seq ?? 0;
     const { f, offset, client, seq, sizes } = change;
     const at = f === 'write' ? offset : chunk.end;
     const parts: { readonly seq: number; readonly at: number; readonly data: Uint8Array }[] = [];
     let end = at;
-    for (const [which, size] of sizes.entries()) {
-      const its = seq - sizes.length + 1 + which;
-      const data = its > done ? pushed.get(pushId(client, its)) : undefined;
+    for (const [partIndex, size] of sizes.entries()) {
+      const its = seq - sizes.length + 1 + partIndex;
+      const data = its > done ? pushBuffer.get(pushId(client, its)) : undefined;
       // Order only the parts whose data has arrived. The reply tells the client how far that was.
       if (its > done && data?.length !== size) break;
       if (data !== undefined) parts.push({ seq: its, at: end, data });
@@ -148,7 +152,7 @@ export class ClientRequestHandler {
       } else this.#refuse(request, 'no-data');
     } else if (end <= settings.chunkSize) {
       for (const part of parts) lead.orderMutation(f, part.at, client, part.seq, part.data);
-      lead.answerWhenCommitted(chunk.last, request, { ok: f === 'write' ? last.seq : at });
+      lead.answerWhenCommitted(chunk.lastSerial, request, { ok: f === 'write' ? last.seq : at });
     } else if (f === 'write') this.#refuse(request, 'bad-request');
     else {
       // Report "full" only after the padding is committed, so that no delayed attempt can still fit in this chunk.
@@ -156,7 +160,7 @@ export class ClientRequestHandler {
         env.reached('chunk-padded');
         lead.orderMutation('pad', at, client, seq, null);
       }
-      lead.answerWhenCommitted(chunk.last, request, { refused: 'full' });
+      lead.answerWhenCommitted(chunk.lastSerial, request, { refused: 'full' });
     }
   }
 
@@ -173,11 +177,11 @@ export class ClientRequestHandler {
       env.reached('lease-expired');
       return 'not-primary';
     }
-    return lead.ready || this.#serverState.bugs.has('ack-before-secondaries') ? lead : 'unavailable';
+    return lead.isReady || this.#serverState.bugs.has('ack-before-secondaries') ? lead : 'unavailable';
   }
 
-  #refuse(request: RequestId, refused: Refusal): void {
-    this.#answer(request, { refused });
+  #refuse(request: RequestId, refusal: Refusal): void {
+    this.#answer(request, { refused: refusal });
   }
 
   #answer(request: RequestId, response: Response): void {

@@ -69,16 +69,16 @@ export class ChunkserverState {
   }
 
   get list(): readonly ReplicaReport[] {
-    return [...this.chunks.values()].map(({ handle, version, damaged, isAwaitingContent: learning }) => [
+    return [...this.chunks.values()].map(({ handle, version, isDamaged, isAwaitingContent }) => [
       handle,
       version,
-      damaged ? 'damaged' : learning ? 'learning' : 'whole',
+      isDamaged ? 'damaged' : isAwaitingContent ? 'learning' : 'whole',
     ]);
   }
 
   #createChunk(handle: Handle): Chunk {
-    const { chunkSize: size, strong, compactAfter } = this.settings;
+    const { chunkSize: size, isStronglyConsistent, compactAfter } = this.settings;
     const onCompacted = (): void => this.env.reached('compacted');
-    return new Chunk(this.env.disk, handle, { size, strong, compactAfter, onCompacted });
+    return new Chunk(this.env.disk, handle, { size, isStronglyConsistent, compactAfter, onCompacted });
   }
 }

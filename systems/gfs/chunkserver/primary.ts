@@ -44,7 +44,7 @@ interface Follower {
   installedBytes: number | undefined;
   hasBegun: boolean;
   /** The highest serial number that the replica has on disk. */
-  acked: number;
+  ackedSerial: number;
   /** When the primary started waiting for a response, if it is waiting. */
   waitingSince: number | undefined;
 }
@@ -53,7 +53,7 @@ interface PendingResponse {
   readonly serial: number;
   readonly request: RequestId;
   readonly response: Response;
-  readonly since: number;
+  readonly waitingSince: number;
 }
 
 export class ChunkPrimary {
@@ -85,13 +85,13 @@ export class ChunkPrimary {
     this.members = members;
     this.learners = learners;
     this.#leaseExpiry = expires;
-    this.#inheritedSerial = chunk.last;
+    this.#inheritedSerial = chunk.lastSerial;
     this.#announcedCommit = chunk.commit;
     this.#followers = [...members, ...learners].flatMap((id) =>
       id === env.id ? [] : [this.#followerOf(id)],
     );
     if (chunk.tail.length > 0) env.reached('tail-taken-over');
-    chunk.beginVersion(version, chunk.commit, chunk.last, chunk.tail);
+    chunk.beginVersion(version, chunk.commit, chunk.lastSerial, chunk.tail);
     this.#trackOwnDurability();
     this.#resend();
   }
@@ -105,7 +105,7 @@ export class ChunkPrimary {
       learner,
       installedBytes: learner ? 0 : undefined,
       hasBegun: false,
-      acked: learner ? from : 0,
+      ackedSerial: learner ? from : 0,
       waitingSince: owesSince,
     };
   }
@@ -124,7 +124,7 @@ export class ChunkPrimary {
   }
 
   /** Whether all replicas have acknowledged `begin` and the inherited mutations are committed. */
-  get ready(): boolean {
+  get isReady(): boolean {
     return this.#followers.every(({ hasBegun }) => hasBegun) && this.#commitPosition >= this.#inheritedSerial;
   }
 
@@ -157,9 +157,10 @@ export class ChunkPrimary {
     data: Uint8Array | null,
   ): number {
     const chunk = this.#chunk;
-    const serial = chunk.last + 1;
+    const serial = chunk.lastSerial + 1;
     chunk.prepare([serial, kind, offset, client, seq, data]);
-    if (!this.#settings.strong) this.#unacknowledgedMutations.push([serial, kind, offset, client, seq, data]);
+    if (!this.#settings.isStronglyConsistent)
+      this.#unacknowledgedMutations.push([serial, kind, offset, client, seq, data]);
     this.#trackOwnDurability();
     // Omit the data, which the client already pushed to the secondaries. One that lacks it will ask for it.
     const mutations: Mutation[] = [[serial, kind, offset, client, seq, null]];
@@ -174,7 +175,7 @@ export class ChunkPrimary {
 
   /** Replies to `request` once all mutations up to `serial` are committed. */
   answerWhenCommitted(serial: number, request: RequestId, response: Response): void {
-    this.#pendingResponses.push({ serial, request, response, since: this.#env.now() });
+    this.#pendingResponses.push({ serial, request, response, waitingSince: this.#env.now() });
     this.#advanceCommit();
   }
 
@@ -197,11 +198,11 @@ export class ChunkPrimary {
         if (follower.installedBytes !== undefined) this.#env.reached('learner-installed');
         follower.installedBytes = undefined;
         follower.hasBegun = true;
-        if (message.serial > follower.acked) {
-          follower.acked = message.serial;
+        if (message.serial > follower.ackedSerial) {
+          follower.ackedSerial = message.serial;
           follower.waitingSince = this.#env.now();
         }
-        if (follower.acked >= this.#chunk.last) follower.waitingSince = undefined;
+        if (follower.ackedSerial >= this.#chunk.lastSerial) follower.waitingSince = undefined;
         this.#advanceCommit();
     }
   }
@@ -210,12 +211,15 @@ export class ChunkPrimary {
   tick(): readonly NodeId[] {
     this.#resend();
     const now = this.#env.now();
-    const { secondaryTimeout, strong } = this.#settings;
-    if (!strong) {
+    const { secondaryTimeout, isStronglyConsistent } = this.#settings;
+    if (!isStronglyConsistent) {
       // Leave the region inconsistent and let the client retry (GFS paper §3.1).
-      const late = this.#pendingResponses.filter(({ since }) => now - since > secondaryTimeout);
-      this.#pendingResponses = this.#pendingResponses.filter((one) => !late.includes(one));
-      for (const { request } of late) this.#env.reply(request, { unknown: 'a replica did not answer' });
+      const overdueResponses = this.#pendingResponses.filter(
+        ({ waitingSince }) => now - waitingSince > secondaryTimeout,
+      );
+      this.#pendingResponses = this.#pendingResponses.filter((one) => !overdueResponses.includes(one));
+      for (const { request } of overdueResponses)
+        this.#env.reply(request, { unknown: 'a replica did not answer' });
     }
     return this.#followers.flatMap(({ id, waitingSince: awaitedSince }) =>
       awaitedSince !== undefined && now - awaitedSince > secondaryTimeout ? [id] : [],
@@ -234,13 +238,16 @@ export class ChunkPrimary {
 
   get #commitPosition(): number {
     if (this.#bugs.has('ack-before-secondaries')) return this.#ownDurableSerial;
-    return this.#followers.reduce((least, { acked }) => Math.min(least, acked), this.#ownDurableSerial);
+    return this.#followers.reduce(
+      (min, { ackedSerial }) => Math.min(min, ackedSerial),
+      this.#ownDurableSerial,
+    );
   }
 
   #trackOwnDurability(): void {
-    const { last } = this.#chunk;
+    const { lastSerial } = this.#chunk;
     this.#chunk.file.whenDurable(() => {
-      this.#ownDurableSerial = Math.max(this.#ownDurableSerial, last);
+      this.#ownDurableSerial = Math.max(this.#ownDurableSerial, lastSerial);
       this.#advanceCommit();
     });
   }
@@ -251,7 +258,7 @@ export class ChunkPrimary {
     if (!this.#followers.every(({ hasBegun }) => hasBegun) && !this.#bugs.has('ack-before-secondaries'))
       return;
     this.#chunk.commitTo(committed);
-    if (!this.#wasReady && this.ready) {
+    if (!this.#wasReady && this.isReady) {
       this.#wasReady = true;
       this.#env.reached('primary');
     }
@@ -262,24 +269,35 @@ export class ChunkPrimary {
   }
 
   #resend(): void {
-    const least = this.#commitPosition;
-    this.#unacknowledgedMutations = this.#unacknowledgedMutations.filter(([serial]) => serial > least);
+    const commitPosition = this.#commitPosition;
+    this.#unacknowledgedMutations = this.#unacknowledgedMutations.filter(
+      ([serial]) => serial > commitPosition,
+    );
     for (const follower of this.#followers) {
       if (follower.installedBytes !== undefined) this.#sendInstall(follower);
       else if (!follower.hasBegun) {
-        const { handle, commit, tail, last } = this.#chunk;
-        this.#send(follower.id, { type: 'begin', handle, version: this.version, commit, last, tail });
-      } else if (follower.acked < this.#chunk.last) {
-        this.#send(follower.id, this.#prepareMessage(this.#mutationsFrom(follower.acked + 1)));
-      } else if (this.#announcedCommit < least) this.#send(follower.id, this.#prepareMessage([]));
+        const { handle, commit, tail, lastSerial } = this.#chunk;
+        this.#send(follower.id, {
+          type: 'begin',
+          handle,
+          version: this.version,
+          commit,
+          last: lastSerial,
+          tail,
+        });
+      } else if (follower.ackedSerial < this.#chunk.lastSerial) {
+        this.#send(follower.id, this.#prepareMessage(this.#mutationsFrom(follower.ackedSerial + 1)));
+      } else if (this.#announcedCommit < commitPosition) this.#send(follower.id, this.#prepareMessage([]));
     }
-    this.#announcedCommit = least;
+    this.#announcedCommit = commitPosition;
   }
 
   #mutationsFrom(serial: number): readonly Mutation[] {
     const mutations: Mutation[] = [];
     let size = 0;
-    for (const mutation of this.#settings.strong ? this.#chunk.tail : this.#unacknowledgedMutations) {
+    for (const mutation of this.#settings.isStronglyConsistent
+      ? this.#chunk.tail
+      : this.#unacknowledgedMutations) {
       if (mutation[0] < serial) continue;
       mutations.push(mutation);
       size += mutation[5]?.length ?? 0;

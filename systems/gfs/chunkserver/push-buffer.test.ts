@@ -7,7 +7,7 @@ import { textToBytes, bytesToText } from '../bytes.ts';
 import { PushBuffer } from './push-buffer.ts';
 
 const putText = (buffer: PushBuffer, id: string, offset: number, size: number, text: string): number =>
-  buffer.put(id, offset, size, textToBytes(text));
+  buffer.storePiece(id, offset, size, textToBytes(text));
 const getText = (buffer: PushBuffer, id: string): string | undefined => {
   const data = buffer.get(id);
   return data && bytesToText(data);

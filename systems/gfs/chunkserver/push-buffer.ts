@@ -10,7 +10,7 @@ interface PushedData {
   /** The offsets of the pieces received. */
   readonly pieces: Set<number>;
   /** The number of bytes not yet received. */
-  missing: number;
+  missingBytes: number;
   /** The running checksum of the prefix that arrived in order, and that prefix's length. */
   prefixChecksum: number;
   prefixLength: number;
@@ -26,17 +26,17 @@ export class PushBuffer {
   }
 
   /** Stores one piece of a push that is `size` bytes in total. Returns the number of entries evicted. */
-  put(id: string, offset: number, size: number, data: Uint8Array): number {
-    const held = this.#touch(id) ?? this.#beginPush(id, size, data);
+  storePiece(id: string, offset: number, size: number, data: Uint8Array): number {
+    const entry = this.#touch(id) ?? this.#beginPush(id, size, data);
     // Ignore a duplicate piece: its data is identical, and the buffer may already be in use.
-    if (!held.pieces.has(offset)) {
-      if (held.bytes !== data) held.bytes.set(data, offset);
-      held.pieces.add(offset);
-      held.missing -= data.length;
-      if (held.prefixLength === offset) {
-        held.prefixChecksum = crc32(data, 0, data.length, held.prefixChecksum);
-        held.prefixLength += data.length;
-        if (held.prefixLength === size) cacheChecksum(held.bytes, held.prefixChecksum);
+    if (!entry.pieces.has(offset)) {
+      if (entry.bytes !== data) entry.bytes.set(data, offset);
+      entry.pieces.add(offset);
+      entry.missingBytes -= data.length;
+      if (entry.prefixLength === offset) {
+        entry.prefixChecksum = crc32(data, 0, data.length, entry.prefixChecksum);
+        entry.prefixLength += data.length;
+        if (entry.prefixLength === size) cacheChecksum(entry.bytes, entry.prefixChecksum);
       }
     }
     return this.#makeRoomFor(id);
@@ -44,24 +44,30 @@ export class PushBuffer {
 
   /** Returns the complete data of a push, or undefined if any piece is missing. */
   get(id: string): Uint8Array | undefined {
-    const held = this.#touch(id);
-    return held?.missing === 0 ? held.bytes : undefined;
+    const entry = this.#touch(id);
+    return entry?.missingBytes === 0 ? entry.bytes : undefined;
   }
 
   #beginPush(id: string, size: number, data: Uint8Array): PushedData {
     const bytes = data.length === size ? data : new Uint8Array(size);
-    const held = { bytes, pieces: new Set<number>(), missing: size, prefixChecksum: 0, prefixLength: 0 };
-    this.#entries.set(id, held);
+    const entry = {
+      bytes,
+      pieces: new Set<number>(),
+      missingBytes: size,
+      prefixChecksum: 0,
+      prefixLength: 0,
+    };
+    this.#entries.set(id, entry);
     this.#bytes += size;
-    return held;
+    return entry;
   }
 
   #touch(id: string): PushedData | undefined {
-    const held = this.#entries.get(id);
-    if (held === undefined) return undefined;
+    const entry = this.#entries.get(id);
+    if (entry === undefined) return undefined;
     this.#entries.delete(id);
-    this.#entries.set(id, held);
-    return held;
+    this.#entries.set(id, entry);
+    return entry;
   }
 
   #makeRoomFor(id: string): number {

@@ -36,8 +36,8 @@ export class Replica {
     const { handle, version } = raise;
     const holdings = this.#serverState;
     const chunk = holdings.chunks.get(handle);
-    if (chunk !== undefined && chunk.version > version && !chunk.damaged) return;
-    if (chunk?.version !== version || chunk.damaged) {
+    if (chunk !== undefined && chunk.version > version && !chunk.isDamaged) return;
+    if (chunk?.version !== version || chunk.isDamaged) {
       if (!this.#raiseVersion(raise, chunk)) {
         this.#confirmVersionRaise(master, raise, false);
         return;
@@ -48,7 +48,7 @@ export class Replica {
 
   onMessage(from: NodeId, message: FromPrimary): void {
     const chunk = this.#serverState.chunks.get(message.handle);
-    if (chunk === undefined || chunk.damaged || chunk.version !== message.version) return;
+    if (chunk === undefined || chunk.isDamaged || chunk.version !== message.version) return;
     switch (message.type) {
       case 'begin':
         if (chunk.isAwaitingContent) return;
@@ -76,7 +76,7 @@ export class Replica {
     chunk: Chunk | undefined,
   ): boolean {
     const holdings = this.#serverState;
-    const isWhole = chunk !== undefined && !chunk.damaged && !chunk.isAwaitingContent;
+    const isWhole = chunk !== undefined && !chunk.isDamaged && !chunk.isAwaitingContent;
     const isCurrent = isWhole && (chunk.version >= from || holdings.bugs.has('stale-replica-served'));
     if (isCurrent && how !== 'create' && how !== 'copy') {
       holdings.giveUpLease(handle);
@@ -97,7 +97,8 @@ export class Replica {
       case 'copy': {
         const lead = holdings.primaries.get(source);
         const original = holdings.chunks.get(source);
-        if (original === undefined || lead === undefined || !lead.hasValidLease || !lead.ready) return false;
+        if (original === undefined || lead === undefined || !lead.hasValidLease || !lead.isReady)
+          return false;
         const copy = holdings.createEmptyReplica(handle);
         copy.replaceContent(
           version,
@@ -115,28 +116,28 @@ export class Replica {
   #confirmVersionRaise(master: NodeId, { handle, version }: RaiseVersionMessage, ok: boolean): void {
     const chunk = this.#serverState.chunks.get(handle);
     if (ok && chunk?.version !== version) return;
-    const whole = ok && chunk?.isAwaitingContent === false;
+    const hasContent = ok && chunk?.isAwaitingContent === false;
     this.#serverState.send(master, {
       type: 'raised',
       handle,
       version,
       sentAt: this.#serverState.env.now(),
       ok,
-      whole,
+      whole: hasContent,
     });
   }
 
   #acceptMutation(from: NodeId, chunk: Chunk, mutation: Mutation): void {
-    const { bugs, env, pushBuffer: pushed } = this.#serverState;
+    const { bugs, env, pushBuffer } = this.#serverState;
     const [serial, kind, offset, client, seq, data] = mutation;
-    const { last, version, handle } = chunk;
+    const { lastSerial, version, handle } = chunk;
     const isUnordered = bugs.has('secondaries-unordered');
-    if (isUnordered ? chunk.hasMutation(serial) : serial <= last) return;
-    if (serial > last + 1 && !isUnordered) {
+    if (isUnordered ? chunk.hasMutation(serial) : serial <= lastSerial) return;
+    if (serial > lastSerial + 1 && !isUnordered) {
       env.reached('gap-refused');
       return;
     }
-    const bytes = kind === 'pad' ? null : (data ?? pushed.get(pushId(client, seq)) ?? null);
+    const bytes = kind === 'pad' ? null : (data ?? pushBuffer.get(pushId(client, seq)) ?? null);
     if (bytes === null && kind !== 'pad') {
       this.#serverState.send(from, { type: 'lacks', handle, version, serial });
       return;
@@ -145,11 +146,11 @@ export class Replica {
   }
 
   #acknowledge(primary: NodeId, chunk: Chunk): void {
-    const { handle, version, last } = chunk;
+    const { handle, version, lastSerial } = chunk;
     chunk.file.whenDurable(() => {
       // The version may have changed while waiting for the disk.
       if (chunk.version !== version) return;
-      this.#serverState.send(primary, { type: 'prepared', handle, version, serial: last });
+      this.#serverState.send(primary, { type: 'prepared', handle, version, serial: lastSerial });
     });
   }
 

@@ -9,7 +9,7 @@ export interface Lease {
   readonly members: readonly NodeId[];
   readonly learners: readonly NodeId[];
   /** The expiry time on the master's clock. */
-  expires: number;
+  expiresAt: number;
 }
 
 /** Options for raising a version. */
@@ -34,7 +34,7 @@ export interface PendingVersionRaise {
   readonly options: VersionRaiseOptions;
   version: Version;
   instructionByNode: Map<NodeId, RaiseVersionMessage['how']>;
-  confirmed: Map<NodeId, { readonly sentAt: number; readonly whole: boolean }>;
+  confirmations: Map<NodeId, { readonly sentAt: number; readonly whole: boolean }>;
   phase: 'logging' | 'telling' | 'settling' | 'coming-into-force';
   deadline: number;
 }

@@ -45,14 +45,14 @@ export class Leases {
     bugs: Bugs,
     ledger: Ledger,
     servers: Servers,
-    changed: () => void,
+    onChange: () => void,
   ) {
     this.#env = env;
     this.#settings = settings;
     this.#bugs = bugs;
     this.#ledger = ledger;
     this.#servers = servers;
-    this.#onChange = changed;
+    this.#onChange = onChange;
   }
 
   start(): void {
@@ -65,7 +65,7 @@ export class Leases {
     if (lease === undefined || pendingRaise !== undefined || this.#revokedChunks.has(handle))
       return undefined;
     if (this.#bugs.has('overlapping-leases') && !this.#servers.isAlive(lease.primary)) return undefined;
-    return this.#env.now() < lease.expires ? lease : undefined;
+    return this.#env.now() < lease.expiresAt ? lease : undefined;
   }
 
   isRaisingVersion(handle: Handle): boolean {
@@ -76,7 +76,7 @@ export class Leases {
   isLeased(handle: Handle): boolean {
     const { lease, pendingRaise } = this.#stateOf(handle);
     if (pendingRaise !== undefined) return true;
-    return lease === undefined ? this.#mayHaveUnknownLease(handle) : this.#env.now() < lease.expires;
+    return lease === undefined ? this.#mayHaveUnknownLease(handle) : this.#env.now() < lease.expiresAt;
   }
 
   /**
@@ -86,27 +86,27 @@ export class Leases {
   end(handle: Handle): void {
     const { inForce, raised } = this.#versionsOf(handle);
     const state = this.#stateOf(handle);
-    if (state.lease !== undefined) state.lease = { ...state.lease, expires: -Infinity };
+    if (state.lease !== undefined) state.lease = { ...state.lease, expiresAt: -Infinity };
     if (inForce > 0) this.#ledger.record(['raise', handle, raised + 1]);
   }
 
   /** Replaces the set of blocked chunks and revokes the leases of those newly blocked. */
   setBlockedChunks(handles: ReadonlySet<Handle>): void {
-    const news = [...handles].filter((handle) => !this.#revokedChunks.has(handle));
+    const newHandles = [...handles].filter((handle) => !this.#revokedChunks.has(handle));
     this.#revokedChunks = handles;
-    this.#revokeLeases(news);
+    this.#revokeLeases(newHandles);
   }
 
   #revokeLeases(handles: Iterable<Handle>): void {
     for (const handle of handles) {
       const { lease } = this.#stateOf(handle);
-      if (lease === undefined || this.#env.now() >= lease.expires) continue;
+      if (lease === undefined || this.#env.now() >= lease.expiresAt) continue;
       this.#env.send(lease.primary, { type: 'revoke', handle, version: lease.version });
     }
   }
 
   /** Starts raising the chunk's version, if that is currently allowed. */
-  requestVersionRaise(handle: Handle, wanted: VersionRaiseOptions): void {
+  requestVersionRaise(handle: Handle, raiseOptions: VersionRaiseOptions): void {
     const state = this.#stateOf(handle);
     const { pendingRaise, lease, earliestRetryTime: notBefore } = state;
     if (pendingRaise !== undefined || this.#revokedChunks.has(handle) || this.#env.now() < notBefore) return;
@@ -117,14 +117,15 @@ export class Leases {
       this.#env.reached('lease-waited-out');
       return;
     }
-    const told = this.#placementFor(handle, wanted);
-    if (told.size === 0) return;
-    if ([...told.values()].includes('learn') && wanted.copy === undefined) this.#env.reached('re-replicated');
+    const placement = this.#placementFor(handle, raiseOptions);
+    if (placement.size === 0) return;
+    if ([...placement.values()].includes('learn') && raiseOptions.copy === undefined)
+      this.#env.reached('re-replicated');
     state.pendingRaise = {
-      options: wanted,
-      instructionByNode: told,
+      options: raiseOptions,
+      instructionByNode: placement,
       version: 0,
-      confirmed: new Map(),
+      confirmations: new Map(),
       phase: 'logging',
       deadline: 0,
     };
@@ -141,7 +142,7 @@ export class Leases {
     )
       return;
     if (ok) {
-      pendingRaise.confirmed.set(from, { sentAt, whole });
+      pendingRaise.confirmations.set(from, { sentAt, whole });
       this.#servers.updateReplica(from, handle, { version, state: whole ? 'whole' : 'learning' });
     } else {
       // The replica explicitly rejected the version, so it can be excluded without raising another.
@@ -154,8 +155,8 @@ export class Leases {
   onLeaseGivenUp(from: NodeId, handle: Handle, version: Version): void {
     const state = this.#stateOf(handle);
     if (state.lease?.primary !== from || state.lease.version !== version) return;
-    if (state.lease.expires === -Infinity) return;
-    state.lease = { ...state.lease, expires: -Infinity };
+    if (state.lease.expiresAt === -Infinity) return;
+    state.lease = { ...state.lease, expiresAt: -Infinity };
     this.#onChange();
   }
 
@@ -173,8 +174,8 @@ export class Leases {
     for (const [handle, { lease, pendingRaise }] of this.#states) {
       if (lease?.primary !== from || pendingRaise !== undefined || this.#revokedChunks.has(handle)) continue;
       const { inForce, raised } = this.#versionsOf(handle);
-      if (lease.expires === -Infinity || inForce !== lease.version || raised !== lease.version) continue;
-      lease.expires = this.#env.now() + this.#settings.lease;
+      if (lease.expiresAt === -Infinity || inForce !== lease.version || raised !== lease.version) continue;
+      lease.expiresAt = this.#env.now() + this.#settings.lease;
       grants.push([handle, lease.version, lease.members, lease.learners]);
     }
     return grants;
@@ -203,18 +204,23 @@ export class Leases {
 
   /** Starts re-replication of chunks that have too few replicas. */
   replicate(): void {
-    let under = [...this.#states.values()].filter(
+    let activeReplications = [...this.#states.values()].filter(
       ({ pendingRaise }) => pendingRaise?.options.replicate === true,
     ).length;
-    const { liveServers: living } = this.#servers;
-    const enough = Math.min(this.#settings.replicas, living.length);
+    const { liveServers } = this.#servers;
+    const targetReplicaCount = Math.min(this.#settings.replicas, liveServers.length);
     for (const [handle, { inForce }] of this.#ledger.tables.chunks) {
-      if (under >= MAX_CONCURRENT_REPLICATIONS) return;
-      const whole = this.upToDateReplicas(handle);
-      if (inForce === 0 || whole.length === 0 || whole.length >= enough || this.#isTransferInProgress(handle))
+      if (activeReplications >= MAX_CONCURRENT_REPLICATIONS) return;
+      const completeReplicas = this.upToDateReplicas(handle);
+      if (
+        inForce === 0 ||
+        completeReplicas.length === 0 ||
+        completeReplicas.length >= targetReplicaCount ||
+        this.#isTransferInProgress(handle)
+      )
         continue;
       this.requestVersionRaise(handle, { replicate: true });
-      if (this.#stateOf(handle).pendingRaise !== undefined) under++;
+      if (this.#stateOf(handle).pendingRaise !== undefined) activeReplications++;
     }
   }
 
@@ -231,67 +237,69 @@ export class Leases {
 
   get facts(): readonly (readonly [Handle, Lease])[] {
     return [...this.#states].flatMap(([handle, { lease }]) =>
-      lease !== undefined && this.#env.now() < lease.expires ? [[handle, lease] as const] : [],
+      lease !== undefined && this.#env.now() < lease.expiresAt ? [[handle, lease] as const] : [],
     );
   }
 
   /** Returns whether the primary is still transferring the content to a new replica. */
   #isTransferInProgress(handle: Handle): boolean {
     const { lease } = this.#stateOf(handle);
-    if (lease === undefined || this.#env.now() >= lease.expires) return false;
-    const whole = this.upToDateReplicas(handle).map(([id]) => id);
-    return lease.learners.some((id) => this.#servers.isAlive(id) && !whole.includes(id));
+    if (lease === undefined || this.#env.now() >= lease.expiresAt) return false;
+    const completeReplicas = this.upToDateReplicas(handle).map(([id]) => id);
+    return lease.learners.some((id) => this.#servers.isAlive(id) && !completeReplicas.includes(id));
   }
 
-  #placementFor(handle: Handle, wanted: VersionRaiseOptions): Placement {
+  #placementFor(handle: Handle, raiseOptions: VersionRaiseOptions): Placement {
     const { replicas } = this.#settings;
-    if (wanted.copy !== undefined) {
-      const lease = this.usableLease(wanted.copy.sourceHandle);
+    if (raiseOptions.copy !== undefined) {
+      const lease = this.usableLease(raiseOptions.copy.sourceHandle);
       return lease === undefined ? new Map() : placeCopy(this.#servers, replicas, lease.primary);
     }
     if (this.#versionsOf(handle).inForce === 0) return placeNewChunk(this.#servers, replicas);
     const current = this.upToDateReplicas(handle).map(([id]) => id);
-    return placeNextVersion(this.#servers, replicas, current, wanted);
+    return placeNextVersion(this.#servers, replicas, current, raiseOptions);
   }
 
-  #raiseVersion(handle: Handle, raising: PendingVersionRaise): void {
+  #raiseVersion(handle: Handle, pendingVersionRaise: PendingVersionRaise): void {
     const { raised, inForce } = this.#versionsOf(handle);
-    raising.version = Math.max(raised, inForce, this.#servers.highestVersion(handle)) + 1;
-    raising.confirmed = new Map();
-    raising.phase = 'logging';
+    pendingVersionRaise.version = Math.max(raised, inForce, this.#servers.highestVersion(handle)) + 1;
+    pendingVersionRaise.confirmations = new Map();
+    pendingVersionRaise.phase = 'logging';
     this.#env.reached('version-raised');
-    this.#ledger.record(['raise', handle, raising.version]);
+    this.#ledger.record(['raise', handle, pendingVersionRaise.version]);
     this.#ledger.log.whenDurable(() => {
-      if (this.#stateOf(handle).pendingRaise !== raising) return;
-      raising.phase = 'telling';
-      raising.deadline = this.#env.now() + this.#settings.secondaryTimeout;
-      this.#sendVersionRaises(handle, raising);
+      if (this.#stateOf(handle).pendingRaise !== pendingVersionRaise) return;
+      pendingVersionRaise.phase = 'telling';
+      pendingVersionRaise.deadline = this.#env.now() + this.#settings.secondaryTimeout;
+      this.#sendVersionRaises(handle, pendingVersionRaise);
     });
   }
 
   #sendVersionRaises(
     handle: Handle,
-    { version, instructionByNode, confirmed, options }: PendingVersionRaise,
+    { version, instructionByNode, confirmations, options }: PendingVersionRaise,
   ): void {
     const { inForce: from } = this.#versionsOf(handle);
-    for (const [id, how] of instructionByNode) {
-      if (confirmed.has(id)) continue;
+    for (const [id, instruction] of instructionByNode) {
+      if (confirmations.has(id)) continue;
       const source = options.copy?.sourceHandle ?? handle;
-      this.#env.send(id, { type: 'raise', handle, version, from, how, source });
+      this.#env.send(id, { type: 'raise', handle, version, from, how: instruction, source });
     }
   }
 
   /** Raises a higher version without the replicas that did not confirm in time. */
-  #raiseWithoutStragglers(handle: Handle, raising: PendingVersionRaise): void {
-    const { instructionByNode, confirmed } = raising;
-    const whole = [...confirmed].filter(([, { whole }]) => whole);
-    if (whole.length === 0) {
+  #raiseWithoutStragglers(handle: Handle, pendingVersionRaise: PendingVersionRaise): void {
+    const { instructionByNode, confirmations } = pendingVersionRaise;
+    const completeReplicas = [...confirmations].filter(([, { whole }]) => whole);
+    if (completeReplicas.length === 0) {
       this.#abandonVersionRaise(handle);
       return;
     }
     this.#env.reached('raise-narrowed');
-    raising.instructionByNode = new Map([...instructionByNode].filter(([id]) => confirmed.has(id)));
-    this.#raiseVersion(handle, raising);
+    pendingVersionRaise.instructionByNode = new Map(
+      [...instructionByNode].filter(([id]) => confirmations.has(id)),
+    );
+    this.#raiseVersion(handle, pendingVersionRaise);
   }
 
   #abandonVersionRaise(handle: Handle): void {
@@ -303,52 +311,60 @@ export class Leases {
     this.#onChange();
   }
 
-  #finishVersionRaise(handle: Handle, raising: PendingVersionRaise): void {
-    const { instructionByNode, confirmed, options } = raising;
-    if (confirmed.size < instructionByNode.size) return;
-    if (![...confirmed.values()].some(({ whole }) => whole)) {
+  #finishVersionRaise(handle: Handle, pendingVersionRaise: PendingVersionRaise): void {
+    const { instructionByNode, confirmations, options } = pendingVersionRaise;
+    if (confirmations.size < instructionByNode.size) return;
+    if (![...confirmations.values()].some(({ whole }) => whole)) {
       this.#abandonVersionRaise(handle);
       return;
     }
-    raising.phase = 'settling';
+    pendingVersionRaise.phase = 'settling';
     const { lease } = this.#stateOf(handle);
-    const isOver = lease === undefined || confirmed.has(lease.primary) || this.#env.now() >= lease.expires;
+    const isOver =
+      lease === undefined || confirmations.has(lease.primary) || this.#env.now() >= lease.expiresAt;
     if (!isOver && !this.#bugs.has('overlapping-leases')) {
       this.#env.reached('lease-waited-out');
       return;
     }
-    const may = options.copy?.mayReplaceOriginal() ?? 'yes';
-    if (may === 'wait') return;
-    if (may === 'no') {
+    const replacePermission = options.copy?.mayReplaceOriginal() ?? 'yes';
+    if (replacePermission === 'wait') return;
+    if (replacePermission === 'no') {
       this.#abandonVersionRaise(handle);
       return;
     }
-    raising.phase = 'coming-into-force';
-    this.#ledger.record(['in-force', handle, raising.version]);
+    pendingVersionRaise.phase = 'coming-into-force';
+    this.#ledger.record(['in-force', handle, pendingVersionRaise.version]);
     // Log `in-force` first: a file's chunk with no version in force would be treated as empty.
     if (options.copy !== undefined) {
       this.end(options.copy.sourceHandle);
       this.#ledger.record(options.copy.change);
     }
-    this.#ledger.log.whenDurable(() => this.#grantLease(handle, raising));
+    this.#ledger.log.whenDurable(() => this.#grantLease(handle, pendingVersionRaise));
   }
 
-  #grantLease(handle: Handle, { version, confirmed }: PendingVersionRaise): void {
+  #grantLease(handle: Handle, { version, confirmations }: PendingVersionRaise): void {
     const state = this.#stateOf(handle);
-    const whole = [...confirmed].flatMap(([id, { whole }]) => (whole ? [id] : []));
-    const learners = [...confirmed.keys()].filter((id) => !whole.includes(id));
+    const completeReplicas = [...confirmations].flatMap(([id, { whole }]) => (whole ? [id] : []));
+    const learners = [...confirmations.keys()].filter((id) => !completeReplicas.includes(id));
     const before = state.lease?.primary;
-    const drawn = whole[Math.floor(this.#env.random('primary') * whole.length)]!;
-    const primary = before !== undefined && whole.includes(before) ? before : drawn;
+    const randomReplica =
+      completeReplicas[Math.floor(this.#env.random('primary') * completeReplicas.length)]!;
+    const primary = before !== undefined && completeReplicas.includes(before) ? before : randomReplica;
     const { lease: duration } = this.#settings;
     state.pendingRaise = undefined;
-    state.lease = { primary, version, members: whole, learners, expires: this.#env.now() + duration };
+    state.lease = {
+      primary,
+      version,
+      members: completeReplicas,
+      learners,
+      expiresAt: this.#env.now() + duration,
+    };
     this.#env.reached('lease-granted');
     if (before !== undefined && before !== primary) this.#env.reached('lease-taken-over');
-    this.#env.log('granted a lease', { handle, version, primary, members: whole, learners });
-    const grants: readonly Grant[] = [[handle, version, whole, learners]];
-    const since = confirmed.get(primary)!.sentAt;
-    this.#env.send(primary, { type: 'lease', since, duration, grants, garbage: [] });
+    this.#env.log('granted a lease', { handle, version, primary, members: completeReplicas, learners });
+    const grants: readonly Grant[] = [[handle, version, completeReplicas, learners]];
+    const sentAt = confirmations.get(primary)!.sentAt;
+    this.#env.send(primary, { type: 'lease', since: sentAt, duration, grants, garbage: [] });
     this.#onChange();
   }
 
@@ -359,7 +375,7 @@ export class Leases {
     if (state.lease !== undefined || state.pendingRaise !== undefined || row === undefined) return;
     if (row.inForce !== version || row.raised !== version) return;
     // The lease predates the restart, so it expires by the end of the grace period unless extended.
-    state.lease = { primary: from, version, members, learners, expires: this.#graceUntil };
+    state.lease = { primary: from, version, members, learners, expiresAt: this.#graceUntil };
     this.#env.reached('lease-adopted');
     this.#onChange();
   }

@@ -40,12 +40,14 @@ export class Ledger {
     if (this.log.lastIndex > 0) this.#env.reached('recovered');
   }
 
-  record(change: MetadataChange, by?: LastResponse): void {
-    const record = by === undefined ? { change } : { change, by };
+  record(change: MetadataChange, lastResponse?: LastResponse): void {
+    const record = lastResponse === undefined ? { change } : { change, by: lastResponse };
     const isVersion = change[0] === 'raise' || (change[0] === 'in-force' && this.#versionOf(change[1]) > 0);
     this.tables.apply(record);
     if (isVersion && this.#bugs.has('version-not-persisted')) return;
-    this.log.append(by === undefined ? { change: [...change] } : { change: [...change], by: [...by] });
+    this.log.append(
+      lastResponse === undefined ? { change: [...change] } : { change: [...change], by: [...lastResponse] },
+    );
     if (this.log.recordsSinceCheckpoint >= this.#settings.checkpointEvery && !this.log.isCheckpointing) {
       this.log.checkpoint(this.tables.dump());
     }
@@ -53,9 +55,9 @@ export class Ledger {
 
   /** Handles a disk completion. Returns false if the token does not belong to the log. */
   onDiskCompletion(token: DiskToken): boolean {
-    const what = this.log.onDiskCompletion(token);
-    if (what === 'checkpoint') this.#env.reached('checkpoint');
-    return what !== undefined;
+    const completedWrite = this.log.onDiskCompletion(token);
+    if (completedWrite === 'checkpoint') this.#env.reached('checkpoint');
+    return completedWrite !== undefined;
   }
 
   #versionOf(handle: number): number {

@@ -19,7 +19,7 @@ export type Lookup = MasterRequest & { readonly f: 'locate' };
 interface PendingLookup {
   readonly request: RequestId;
   readonly lookup: Lookup;
-  readonly until: number;
+  readonly deadline: number;
 }
 
 /** The limit on waiting lookups. Further lookups are refused. */
@@ -30,12 +30,12 @@ export class Lookups {
   readonly #settings: Settings;
   readonly #ledger: Ledger;
   readonly #leases: Leases;
-  #waiting: PendingLookup[] = [];
+  #pendingLookups: PendingLookup[] = [];
   /** The copy-on-write operations in progress. */
   #copies: {
     readonly path: string;
     readonly index: number;
-    readonly shared: Handle;
+    readonly sharedHandle: Handle;
     readonly copy: Handle;
   }[] = [];
   /** Copies that all replicas have confirmed. Each waits for the original chunk's lease to end before replacing it. */
@@ -50,27 +50,29 @@ export class Lookups {
 
   onRequest(request: RequestId, lookup: Lookup): void {
     if (this.#tryToAnswer(request, lookup)) return;
-    if (this.#waiting.length >= MAX_WAITING_LOOKUPS) {
+    if (this.#pendingLookups.length >= MAX_WAITING_LOOKUPS) {
       this.#answer(request, { refused: 'overloaded' });
       return;
     }
-    this.#waiting.push({ request, lookup, until: this.#env.now() + this.#settings.attemptTimeout });
+    this.#pendingLookups.push({ request, lookup, deadline: this.#env.now() + this.#settings.attemptTimeout });
   }
 
   advance(): void {
     const now = this.#env.now();
     // Drop lookups past their deadline, because the client has already retried.
-    const waiting = this.#waiting;
-    this.#waiting = [];
-    const still = waiting.filter(
-      ({ request, lookup, until }) => !this.#tryToAnswer(request, lookup) && now < until,
+    const waiting = this.#pendingLookups;
+    this.#pendingLookups = [];
+    const stillWaiting = waiting.filter(
+      ({ request, lookup, deadline }) => !this.#tryToAnswer(request, lookup) && now < deadline,
     );
-    this.#waiting.push(...still);
+    this.#pendingLookups.push(...stillWaiting);
   }
 
   /** The chunks whose leases must be revoked because a copy is about to replace them in a file. */
   get chunksBeingReplaced(): readonly Handle[] {
-    return this.#copies.flatMap(({ shared, copy }) => (this.#confirmedCopies.has(copy) ? [shared] : []));
+    return this.#copies.flatMap(({ sharedHandle, copy }) =>
+      this.#confirmedCopies.has(copy) ? [sharedHandle] : [],
+    );
   }
 
   /** Answers a lookup if possible. Returns false if the lookup must wait. */
@@ -100,12 +102,14 @@ export class Lookups {
       handle = tables.nextHandle;
       this.#ledger.record(['allocate', path, index, handle]);
     }
-    if (isMutation && (tables.chunks.get(handle)?.shares ?? 0) > 1) {
+    if (isMutation && (tables.chunks.get(handle)?.referenceCount ?? 0) > 1) {
       this.#copySharedChunk(path, index, handle);
       return false;
     }
     const location =
-      isMutation || this.#settings.strong ? this.#leaseLocation(handle) : this.#locationOf(handle);
+      isMutation || this.#settings.isStronglyConsistent
+        ? this.#leaseLocation(handle)
+        : this.#locationOf(handle);
     if (location === undefined) {
       this.#leases.requestVersionRaise(handle, {});
       return false;
@@ -123,46 +127,51 @@ export class Lookups {
   }
 
   #locationOf(handle: Handle): Pick<Location, 'version' | 'primary' | 'replicas'> | undefined {
-    const whole = this.#leases.upToDateReplicas(handle).map(([id]) => id);
+    const completeReplicas = this.#leases.upToDateReplicas(handle).map(([id]) => id);
     const version = this.#ledger.tables.chunks.get(handle)?.inForce ?? 0;
-    if (whole.length === 0 || version === 0) return undefined;
-    return { version, primary: this.#leases.usableLease(handle)?.primary ?? null, replicas: whole };
+    if (completeReplicas.length === 0 || version === 0) return undefined;
+    return {
+      version,
+      primary: this.#leases.usableLease(handle)?.primary ?? null,
+      replicas: completeReplicas,
+    };
   }
 
   /** Starts copying a shared chunk so that the file gets its own. */
-  #copySharedChunk(path: string, index: number, shared: Handle): void {
+  #copySharedChunk(path: string, index: number, sharedHandle: Handle): void {
     const isUnderWay = this.#copies.some((copy) => copy.path === path && copy.index === index);
     if (isUnderWay && this.#leases.isRaisingVersion(this.#copyFor(path, index))) return;
     this.#copies = this.#copies.filter((copy) => copy.path !== path || copy.index !== index);
-    if (this.#leases.usableLease(shared) === undefined) {
-      this.#leases.requestVersionRaise(shared, {});
+    if (this.#leases.usableLease(sharedHandle) === undefined) {
+      this.#leases.requestVersionRaise(sharedHandle, {});
       return;
     }
     const copy = this.#ledger.tables.nextHandle;
     this.#leases.requestVersionRaise(copy, {
       copy: {
-        sourceHandle: shared,
+        sourceHandle: sharedHandle,
         mayReplaceOriginal: () => {
-          const answer = this.#mayReplaceShared(path, index, shared);
+          const answer = this.#mayReplaceShared(path, index, sharedHandle);
           if (answer === 'wait') this.#confirmedCopies.add(copy);
           else this.#confirmedCopies.delete(copy);
           if (answer === 'yes') this.#env.reached('copy-on-write');
           return answer;
         },
-        change: ['own', path, index, shared, copy],
+        change: ['own', path, index, sharedHandle, copy],
       },
     });
-    if (this.#leases.isRaisingVersion(copy)) this.#copies.push({ path, index, shared, copy });
+    if (this.#leases.isRaisingVersion(copy)) this.#copies.push({ path, index, sharedHandle, copy });
   }
 
   /**
    * Decides whether a copy may replace the shared chunk. The shared chunk must have no lease, so that clients with a
    * cached location are forced to look up the copy.
    */
-  #mayReplaceShared(path: string, index: number, shared: Handle): 'yes' | 'wait' | 'no' {
+  #mayReplaceShared(path: string, index: number, sharedHandle: Handle): 'yes' | 'wait' | 'no' {
     const { files, chunks } = this.#ledger.tables;
-    if (files.get(path)?.[index] !== shared || (chunks.get(shared)?.shares ?? 0) < 2) return 'no';
-    return this.#leases.isLeased(shared) ? 'wait' : 'yes';
+    if (files.get(path)?.[index] !== sharedHandle || (chunks.get(sharedHandle)?.referenceCount ?? 0) < 2)
+      return 'no';
+    return this.#leases.isLeased(sharedHandle) ? 'wait' : 'yes';
   }
 
   #copyFor(path: string, index: number): Handle {

@@ -60,8 +60,8 @@ export class Master implements Node {
     }
     this.ledger.record(['start']);
     // Discard copies that were not attached to a file before the restart.
-    for (const [handle, { shares }] of [...this.ledger.tables.chunks]) {
-      if (shares === 0) this.ledger.record(['abandon', handle]);
+    for (const [handle, { referenceCount }] of [...this.ledger.tables.chunks]) {
+      if (referenceCount === 0) this.ledger.record(['abandon', handle]);
     }
     this.leases.start();
     const { epoch, files, chunks } = this.ledger.tables;

@@ -30,7 +30,7 @@ export class Names {
   readonly #settings: Settings;
   readonly #ledger: Ledger;
   readonly #leases: Leases;
-  #waiting: PendingNameChange[] = [];
+  #pendingChanges: PendingNameChange[] = [];
   #additionalBlockedChunks: readonly Handle[] = [];
 
   constructor(env: MarkingEnv, settings: Settings, ledger: Ledger, leases: Leases) {
@@ -42,18 +42,20 @@ export class Names {
 
   onRequest(request: RequestId, change: NameChange & Requester): void {
     const { client, seq, attempt } = change;
-    const same = this.#waiting.find((asked) => asked.change.client === client && asked.change.seq === seq);
-    if (same !== undefined) {
-      if (attempt < same.attempt) return;
-      same.request = request;
-      same.attempt = attempt;
+    const duplicate = this.#pendingChanges.find(
+      (pendingChange) => pendingChange.change.client === client && pendingChange.change.seq === seq,
+    );
+    if (duplicate !== undefined) {
+      if (attempt < duplicate.attempt) return;
+      duplicate.request = request;
+      duplicate.attempt = attempt;
       return;
     }
-    if (this.#waiting.length >= MAX_WAITING_CHANGES) {
+    if (this.#pendingChanges.length >= MAX_WAITING_CHANGES) {
       this.#answer(request, { refused: 'overloaded' });
       return;
     }
-    this.#waiting.push({ request, attempt, change });
+    this.#pendingChanges.push({ request, attempt, change });
     this.advance(this.#additionalBlockedChunks);
   }
 
@@ -61,13 +63,13 @@ export class Names {
   advance(also: readonly Handle[]): void {
     this.#additionalBlockedChunks = also;
     const blocked = new Set(also);
-    this.#waiting = this.#waiting.filter((asked) => {
-      const needed = this.#chunksToRevoke(asked.change);
+    this.#pendingChanges = this.#pendingChanges.filter((pendingChange) => {
+      const needed = this.#chunksToRevoke(pendingChange.change);
       // Changes that wait for the same chunks run in request order.
       const isFirst = !needed.some((handle) => blocked.has(handle) && !also.includes(handle));
       if (isFirst && !needed.some((handle) => this.#leases.isLeased(handle))) {
         for (const handle of needed) this.#leases.end(handle);
-        this.#applyChange(asked);
+        this.#applyChange(pendingChange);
         return false;
       }
       for (const handle of needed) blocked.add(handle);
@@ -80,7 +82,7 @@ export class Names {
   #chunksToRevoke(change: NameChange & Requester): readonly Handle[] {
     const { f, path } = change;
     if (f === 'create' || this.#outcomeOf(change) !== 'ok') return [];
-    if (!this.#settings.strong && f !== 'snapshot') return [];
+    if (!this.#settings.isStronglyConsistent && f !== 'snapshot') return [];
     const chunks = this.#ledger.tables.files.get(path) ?? [];
     return chunks.flatMap((handle) => (handle === null ? [] : [handle]));
   }
@@ -94,13 +96,13 @@ export class Names {
       return;
     }
     const outcome = this.#outcomeOf(change);
-    const by: LastResponse = [client, seq, outcome];
+    const lastResponse: LastResponse = [client, seq, outcome];
     if (outcome === 'ok') {
-      this.#ledger.record(this.#recordOf(change), by);
+      this.#ledger.record(this.#recordOf(change), lastResponse);
       if (change.f === 'snapshot') this.#env.reached('snapshot-taken');
     }
     // Log the refusal, so that a delayed earlier attempt cannot take effect afterwards.
-    else if (attempt > 1) this.#ledger.record(['answer'], by);
+    else if (attempt > 1) this.#ledger.record(['answer'], lastResponse);
     this.#answer(request, responseOf(outcome));
   }
 

@@ -33,7 +33,7 @@ export class OperationLog {
   #checkpointIndex = 0;
   #pendingWrite: { readonly token: DiskToken; readonly upTo: number } | undefined;
   #pendingCheckpoint: { readonly token: DiskToken; readonly index: number } | undefined;
-  #waiting: { readonly index: number; readonly then: () => void }[] = [];
+  #waiters: { readonly index: number; readonly callback: () => void }[] = [];
 
   constructor(disk: Disk, options: LogOptions) {
     this.#disk = disk;
@@ -91,16 +91,16 @@ export class OperationLog {
     if (this.#pendingWrite === undefined) this.#sync();
   }
 
-  /** Calls `then` once everything appended so far is durable, either immediately or from `onDiskCompletion`. */
-  whenDurable(then: () => void): void {
-    if (this.#durableIndex === this.#lastIndex) then();
-    else this.#waiting.push({ index: this.#lastIndex, then });
+  /** Calls `callback` once everything appended so far is durable, either immediately or from `onDiskCompletion`. */
+  whenDurable(callback: () => void): void {
+    if (this.#durableIndex === this.#lastIndex) callback();
+    else this.#waiters.push({ index: this.#lastIndex, callback });
   }
 
   /** Like `whenDurable`, for responses to clients. The `master-acks-before-log` bug skips the wait. */
-  whenSafeToAnswer(then: () => void): void {
-    if (this.#options.answersEarly) then();
-    else this.whenDurable(then);
+  whenSafeToAnswer(callback: () => void): void {
+    if (this.#options.answersEarly) callback();
+    else this.whenDurable(callback);
   }
 
   /** Starts writing a checkpoint. `tables` must be the state after the last record. */
@@ -120,9 +120,9 @@ export class OperationLog {
     this.#durableIndex = Math.max(this.#durableIndex, this.#pendingWrite.upTo);
     this.#pendingWrite = undefined;
     if (this.#durableIndex < this.#lastIndex) this.#sync();
-    const due = this.#waiting.filter(({ index }) => index <= this.#durableIndex);
-    this.#waiting = this.#waiting.filter(({ index }) => index > this.#durableIndex);
-    for (const { then } of due) then();
+    const due = this.#waiters.filter(({ index }) => index <= this.#durableIndex);
+    this.#waiters = this.#waiters.filter(({ index }) => index > this.#durableIndex);
+    for (const { callback } of due) callback();
     return 'records';
   }
 

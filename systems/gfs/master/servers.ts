@@ -28,15 +28,15 @@ export class Servers {
     this.#replicas.set(id, new Map(holds.map(([handle, version, state]) => [handle, { version, state }])));
   }
 
-  /** Updates one replica of a chunkserver, or removes it if `held` is undefined. */
-  updateReplica(id: NodeId, handle: Handle, held: ReplicaState | undefined): void {
-    if (held === undefined) this.#replicas.get(id)?.delete(handle);
-    else this.#replicas.get(id)?.set(handle, held);
+  /** Updates one replica of a chunkserver, or removes it if `replicaState` is undefined. */
+  updateReplica(id: NodeId, handle: Handle, replicaState: ReplicaState | undefined): void {
+    if (replicaState === undefined) this.#replicas.get(id)?.delete(handle);
+    else this.#replicas.get(id)?.set(handle, replicaState);
   }
 
   isAlive(id: NodeId): boolean {
-    const heard = this.#lastHeardAt.get(id);
-    return heard !== undefined && this.#env.now() - heard < this.#deadTimeout;
+    const lastHeardAt = this.#lastHeardAt.get(id);
+    return lastHeardAt !== undefined && this.#env.now() - lastHeardAt < this.#deadTimeout;
   }
 
   get liveServers(): readonly NodeId[] {
@@ -46,14 +46,17 @@ export class Servers {
   /** Returns the live chunkservers that have a replica of the chunk. */
   liveReplicasOf(handle: Handle): readonly (readonly [NodeId, ReplicaState])[] {
     return this.liveServers.flatMap((id) => {
-      const held = this.#replicas.get(id)?.get(handle);
-      return held === undefined ? [] : [[id, held] as const];
+      const replica = this.#replicas.get(id)?.get(handle);
+      return replica === undefined ? [] : [[id, replica] as const];
     });
   }
 
   /** Returns the highest version among the chunk's known replicas, including those on dead chunkservers. */
   highestVersion(handle: Handle): Version {
-    return Math.max(0, ...[...this.#replicas.values()].map((held) => held.get(handle)?.version ?? 0));
+    return Math.max(
+      0,
+      ...[...this.#replicas.values()].map((serverReplicas) => serverReplicas.get(handle)?.version ?? 0),
+    );
   }
 
   /** Chooses up to `count` live chunkservers that are not in `others`, preferring those with the fewest replicas. */

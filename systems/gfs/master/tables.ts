@@ -40,7 +40,7 @@ interface ChunkRow {
   /** The highest version that may have been sent to a replica. */
   raised: Version;
   /** The number of files that reference the chunk, including files in the trash. */
-  shares: number;
+  referenceCount: number;
 }
 
 type ChunkHandles = readonly (Handle | null)[];
@@ -80,14 +80,14 @@ export class Tables {
       case 'snapshot': {
         const chunks = this.#chunksOfFile(change[1]);
         this.files.set(change[2], chunks);
-        for (const handle of chunks) if (handle !== null) this.#chunkRow(handle).shares++;
+        for (const handle of chunks) if (handle !== null) this.#chunkRow(handle).referenceCount++;
         return;
       }
       case 'allocate': {
         const [, path, index, handle] = change;
         this.#add(handle);
         this.#setChunk(path, index, handle);
-        this.#chunkRow(handle).shares++;
+        this.#chunkRow(handle).referenceCount++;
         return;
       }
       case 'raise':
@@ -100,7 +100,7 @@ export class Tables {
       case 'own': {
         const [, path, index, shared, handle] = change;
         this.#setChunk(path, index, handle);
-        this.#chunkRow(handle).shares++;
+        this.#chunkRow(handle).referenceCount++;
         this.#release(shared);
         return;
       }
@@ -121,11 +121,11 @@ export class Tables {
       epoch: this.epoch,
       nextHandle: this.nextHandle,
       files: [...this.files].map(([path, chunks]) => [path, [...chunks]]),
-      chunks: [...this.chunks].map(([handle, { inForce, raised, shares }]) => [
+      chunks: [...this.chunks].map(([handle, { inForce, raised, referenceCount }]) => [
         handle,
         inForce,
         raised,
-        shares,
+        referenceCount,
       ]),
       trash: this.trash.map(({ at, chunks }) => [at, [...chunks]]),
       answered: [...this.lastResponseByClient].map(([client, [seq, outcome]]) => [client, seq, outcome]),
@@ -141,15 +141,15 @@ export class Tables {
     this.nextHandle = json.nextHandle;
     const rows = (list: Json | undefined): readonly (readonly Json[])[] =>
       isList(list) ? list.filter((row): row is readonly Json[] => isList(row)) : [];
-    for (const [path, of] of rows(files))
-      if (typeof path === 'string') this.files.set(path, parseChunkHandles(of));
-    for (const [handle, inForce, raised, shares] of rows(chunks)) {
-      if (isCount(handle) && isCount(inForce) && isCount(raised) && isCount(shares)) {
-        this.chunks.set(handle, { inForce, raised, shares });
+    for (const [path, rawHandles] of rows(files))
+      if (typeof path === 'string') this.files.set(path, parseChunkHandles(rawHandles));
+    for (const [handle, inForce, raised, referenceCount] of rows(chunks)) {
+      if (isCount(handle) && isCount(inForce) && isCount(raised) && isCount(referenceCount)) {
+        this.chunks.set(handle, { inForce, raised, referenceCount });
       }
     }
-    for (const [at, of] of rows(trash))
-      if (typeof at === 'number') this.trash.push({ at, chunks: parseChunkHandles(of) });
+    for (const [at, rawHandles] of rows(trash))
+      if (typeof at === 'number') this.trash.push({ at, chunks: parseChunkHandles(rawHandles) });
     for (const [client, seq, outcome] of rows(answered)) {
       if (isCount(client) && isCount(seq) && isText(outcome, 100))
         this.#rememberResponse([client, seq, outcome]);
@@ -167,7 +167,7 @@ export class Tables {
   }
 
   #add(handle: Handle): void {
-    if (!this.chunks.has(handle)) this.chunks.set(handle, { inForce: 0, raised: 0, shares: 0 });
+    if (!this.chunks.has(handle)) this.chunks.set(handle, { inForce: 0, raised: 0, referenceCount: 0 });
     this.nextHandle = Math.max(this.nextHandle, handle + 1);
   }
 
@@ -180,7 +180,7 @@ export class Tables {
 
   #release(handle: Handle): void {
     const row = this.#chunkRow(handle);
-    if (--row.shares === 0) this.chunks.delete(handle);
+    if (--row.referenceCount === 0) this.chunks.delete(handle);
   }
 
   #rememberResponse([client, seq, outcome]: LastResponse): void {

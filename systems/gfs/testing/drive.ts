@@ -7,8 +7,8 @@ import { Master } from '../master/master.ts';
 export type DriveOptions = Partial<Omit<ClusterOptions, 'system'>>;
 
 /** Starts a cluster and runs it until the master has had time to discover its chunkservers. */
-export function startedCluster({ nodes = 5, seed = 1, ...more }: DriveOptions = {}): Cluster {
-  const cluster = new Cluster({ system, nodes, seed, ...more });
+export function startedCluster({ nodes = 5, seed = 1, ...overrides }: DriveOptions = {}): Cluster {
+  const cluster = new Cluster({ system, nodes, seed, ...overrides });
   cluster.start();
   cluster.queue.run(50);
   return cluster;

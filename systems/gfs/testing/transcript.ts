@@ -16,7 +16,7 @@ import { system } from '../index.ts';
 import { Master } from '../master/master.ts';
 import { parseMessage, type Message } from '../messages.ts';
 
-const OPERATION_TIMEOUT = 5000;
+const OPERATION_TIMEOUT_MS = 5000;
 
 export class Transcript extends TranscriptPlayer {
   #pendingCount = 0;
@@ -60,7 +60,7 @@ export class Transcript extends TranscriptPlayer {
 
   #invoke(invocation: Invocation): void {
     this.#pendingCount++;
-    this.cluster.client().invoke(invocation, OPERATION_TIMEOUT, (completion) => {
+    this.cluster.client().invoke(invocation, OPERATION_TIMEOUT_MS, (completion) => {
       this.#pendingCount--;
       this.print(`client: ${describeOperation(invocation)}: ${describeCompletion(completion)}`);
     });
@@ -82,13 +82,13 @@ export class Transcript extends TranscriptPlayer {
     }
     if (!(node instanceof Chunkserver)) return `${id} is down`;
     const { chunks, primaries: leads } = node.serverState;
-    const held = [...chunks.values()].map((chunk) => {
-      const { handle, version, commit, last, length } = chunk;
-      const state = chunk.damaged ? ' damaged' : chunk.isAwaitingContent ? ' learning' : '';
+    const chunkTexts = [...chunks.values()].map((chunk) => {
+      const { handle, version, commit, lastSerial, length } = chunk;
+      const state = chunk.isDamaged ? ' damaged' : chunk.isAwaitingContent ? ' learning' : '';
       const leading = leads.get(handle)?.hasValidLease === true ? ' leads' : '';
-      return ` ${handle}@${version}${state}${leading} commit ${commit}/${last} length ${length}`;
+      return ` ${handle}@${version}${state}${leading} commit ${commit}/${lastSerial} length ${length}`;
     });
-    return `${id} chunkserver${held.join(',')}`;
+    return `${id} chunkserver${chunkTexts.join(',')}`;
   }
 }
 
@@ -116,8 +116,8 @@ function invocationOf(f: string, [key = '', ...words]: readonly string[]): Invoc
 }
 
 function describeOperation({ f, key = '', value = null }: Invocation): string {
-  const shown = isObject(value) ? Object.entries(value).filter(([name]) => name !== 'create') : [];
-  const parts = typeof value === 'string' ? [value] : shown.map(([, part]) => String(part));
+  const shownFields = isObject(value) ? Object.entries(value).filter(([name]) => name !== 'create') : [];
+  const parts = typeof value === 'string' ? [value] : shownFields.map(([, part]) => String(part));
   return [f, key, ...parts].filter((part) => part !== '').join(' ');
 }
 

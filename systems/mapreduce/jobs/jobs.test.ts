@@ -43,7 +43,7 @@ function runDistributed(spec: JobSpec, slice: number): SequentialRun {
       lines: sum(maps.map(({ run }) => run.lines)),
       pairs: sum(maps.map(({ run }) => run.pairs)),
       keys: sum(reduces.map(({ keys }) => keys)),
-      out: sum(reduces.map(({ outputLines: out }) => out)),
+      out: sum(reduces.map(({ outputLines }) => outputLines)),
     },
   };
 }
@@ -172,8 +172,8 @@ describe('invalid jobs', () => {
       'the size of a split',
     ],
     ['no module', { kind: 'module', reducers: 1, texts: ['a'] }, 'there is no module'],
-  ])('a MapReduce job is rejected for %s', (_, json, why) => {
-    expect(parseSpec(json, '')).toContain(why);
+  ])('a MapReduce job is rejected for %s', (_, json, reason) => {
+    expect(parseSpec(json, '')).toContain(reason);
   });
 
   test('a module without map or reduce, or with an invalid combine, is rejected', () => {

@@ -62,16 +62,16 @@ export class MapRun {
     const combined = this.#combinedValues;
     return (key, value) => {
       this.pairs++;
-      const held = combined.get(key);
-      if (held === undefined) combined.set(key, { value });
-      else held.value = combine(held.value, value);
+      const existing = combined.get(key);
+      if (existing === undefined) combined.set(key, { value });
+      else existing.value = combine(existing.value, value);
     };
   }
 
   #storePair(key: string, value: Json): void {
     this.pairs++;
-    const held = this.#emittedPairs.get(key);
-    if (held === undefined) this.#emittedPairs.set(key, [value]);
-    else held.push(value);
+    const existing = this.#emittedPairs.get(key);
+    if (existing === undefined) this.#emittedPairs.set(key, [value]);
+    else existing.push(value);
   }
 }

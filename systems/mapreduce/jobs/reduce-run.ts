@@ -7,7 +7,7 @@ import type { Job } from './job.ts';
 
 interface SortedRun {
   readonly lines: readonly string[];
-  next: number;
+  nextIndex: number;
   key: string;
   value: Json;
 }
@@ -24,7 +24,7 @@ export class ReduceRun {
   constructor(job: Job, files: readonly string[]) {
     this.#job = job;
     this.#runs = files.flatMap((text) => {
-      const run: SortedRun = { lines: text.split('\n'), next: 0, key: '', value: null };
+      const run: SortedRun = { lines: text.split('\n'), nextIndex: 0, key: '', value: null };
       return advanceRun(run) ? [run] : [];
     });
   }
@@ -46,12 +46,12 @@ export class ReduceRun {
     const values: Json[] = [];
     let ended = false;
     for (const run of this.#runs) {
-      while (run.key === key && run.next >= 0) {
+      while (run.key === key && run.nextIndex >= 0) {
         values.push(run.value);
         if (!advanceRun(run)) ended = true;
       }
     }
-    if (ended) this.#runs = this.#runs.filter(({ next }) => next >= 0);
+    if (ended) this.#runs = this.#runs.filter(({ nextIndex }) => nextIndex >= 0);
     this.keys++;
     this.#job.reduce(key, values, (text) => {
       this.outputLines++;
@@ -66,12 +66,12 @@ function outputLine(key: string, text: string): string {
 
 /** Advances to the next pair. At the end of the input, sets `next` to -1 and returns false. */
 function advanceRun(run: SortedRun): boolean {
-  const line = run.lines[run.next];
+  const line = run.lines[run.nextIndex];
   if (line === undefined || line === '') {
-    run.next = -1;
+    run.nextIndex = -1;
     return false;
   }
-  run.next++;
+  run.nextIndex++;
   const [key, value] = JSON.parse(line) as [string, Json];
   run.key = key;
   run.value = value;

@@ -19,13 +19,13 @@ export function sequentialRun(spec: JobSpec, read: (file: string) => string | un
   const { combine } = job;
   const joined = new Map<string, { value: Json }>();
   const listed = new Map<string, Json[]>();
-  let [lines, pairs, out] = [0, 0, 0];
+  let [lines, pairs, outputCount] = [0, 0, 0];
   const emit = (key: string, value: Json): void => {
     pairs++;
     if (combine !== undefined) {
-      const held = joined.get(key);
-      if (held === undefined) joined.set(key, { value });
-      else held.value = combine(held.value, value);
+      const existing = joined.get(key);
+      if (existing === undefined) joined.set(key, { value });
+      else existing.value = combine(existing.value, value);
       return;
     }
     const held = listed.get(key);
@@ -48,12 +48,12 @@ export function sequentialRun(spec: JobSpec, read: (file: string) => string | un
   for (const key of keys) {
     const partition = output[partitionOf(key, reducers)]!;
     job.reduce(key, listed.get(key) ?? [joined.get(key)!.value], (text) => {
-      out++;
+      outputCount++;
       partition.push(`${key}\t${text}\n`);
     });
   }
   return {
     output: output.map((partition) => partition.join('')),
-    counters: { lines, pairs, keys: keys.length, out },
+    counters: { lines, pairs, keys: keys.length, out: outputCount },
   };
 }

@@ -28,7 +28,7 @@ export interface JobSpec {
 
 const MAX_SPLITS = 1000;
 const MAX_REDUCERS = 100;
-const MAX_SIZE = 64 * 1024 * 1024;
+const MAX_SPLIT_SIZE = 64 * 1024 * 1024;
 const MAX_TEXTS = 1024 * 1024;
 const FILE_NAME_PATTERN = /^[A-Za-z0-9_][A-Za-z0-9._-]{0,99}$/;
 
@@ -91,7 +91,8 @@ function inputOf(json: { readonly [key: string]: Json }): Pick<JobSpec, 'splits'
   if (!isIntegerBetween(seed, 0, Number.MAX_SAFE_INTEGER))
     return 'a job needs a seed, texts or files to read';
   if (!isIntegerBetween(splits, 1, MAX_SPLITS)) return `a job has 1 to ${MAX_SPLITS} splits`;
-  if (!isIntegerBetween(size, 1, MAX_SIZE)) return `the size of a split is 1 to ${MAX_SIZE} characters`;
+  if (!isIntegerBetween(size, 1, MAX_SPLIT_SIZE))
+    return `the size of a split is 1 to ${MAX_SPLIT_SIZE} characters`;
   return { splits, textOf: (split) => textFromSeed(seed, split, size) };
 }
 

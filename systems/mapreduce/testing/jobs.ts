@@ -71,9 +71,9 @@ export function actualAndExpectedOutput(
   cluster: Cluster,
   key: string,
   job: Json,
-): { found: Json; sequential: Json } {
+): { actual: Json; sequential: Json } {
   return {
-    found: runUntilComplete(cluster, beginOperation(cluster, 'output', key)).value ?? null,
+    actual: runUntilComplete(cluster, beginOperation(cluster, 'output', key)).value ?? null,
     sequential: runUntilComplete(cluster, beginOperation(cluster, 'sequential', key, job)).value ?? null,
   };
 }

@@ -27,7 +27,7 @@ export interface FuzzOptions {
   readonly options?: OptionValues;
   readonly faultWeights?: Partial<FaultWeights>;
   /** Relative weight of each operation. */
-  readonly mix?: { readonly [f: string]: number };
+  readonly operationWeights?: { readonly [f: string]: number };
   readonly clients?: number;
   /** Delay of the arbiter's disk syncs in ms. By default its disk is as fast as the others. */
   readonly arbiterSync?: number;
@@ -61,7 +61,7 @@ class PrimaryBackupFuzz extends Fuzz {
       {
         seed: options.seed,
         clients: options.clients ?? 5,
-        mix: options.mix ?? OPERATION_WEIGHTS,
+        operationWeights: options.operationWeights ?? OPERATION_WEIGHTS,
         faultWeights: { ...ALL_FAULTS, ...options.faultWeights },
         firstFaultDelayMs: 500,
         maxFaultIntervalMs: 350,

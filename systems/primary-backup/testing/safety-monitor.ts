@@ -12,7 +12,7 @@ export class SafetyMonitor {
   readonly #primaries = new Map<number, NodeId>();
   readonly #digests = new Map<string, { readonly node: NodeId; readonly digest: number }>();
   /** The last position checked for each replica. */
-  readonly #lastChecked = new Map<NodeId, { readonly replica: Replica; applied: number }>();
+  readonly #lastChecked = new Map<NodeId, { readonly replica: Replica; appliedIndex: number }>();
 
   constructor(cluster: Cluster) {
     this.#cluster = cluster;
@@ -25,9 +25,9 @@ export class SafetyMonitor {
       const { role, term, applied } = node.status();
       if (role === 'primary') this.#recordPrimary(id, term);
       const seen = this.#lastChecked.get(id);
-      if (seen?.replica === node && seen.applied === applied) continue;
-      this.#lastChecked.set(id, { replica: node, applied });
-      for (const [epoch, position, digest] of node.store.digests.recent.slice(-3))
+      if (seen?.replica === node && seen.appliedIndex === applied) continue;
+      this.#lastChecked.set(id, { replica: node, appliedIndex: applied });
+      for (const [epoch, position, digest] of node.store.digests.recentDigests.slice(-3))
         this.#recordDigest(id, `${position} of epoch ${epoch}`, digest);
     }
   }
@@ -45,8 +45,8 @@ export class SafetyMonitor {
       this.#recordViolation(`${other.node} and ${node} have different states at position ${position}`);
   }
 
-  #recordViolation(what: string): void {
+  #recordViolation(description: string): void {
     if (this.violations.length < 20)
-      this.violations.push(`${what}, at ${this.#cluster.queue.now.toFixed(1)} ms`);
+      this.violations.push(`${description}, at ${this.#cluster.queue.now.toFixed(1)} ms`);
   }
 }

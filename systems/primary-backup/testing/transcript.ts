@@ -34,9 +34,9 @@ export class Transcript extends TranscriptPlayer {
   }
 
   protected override request(f: string, [node = '', ...words]: readonly string[]): void {
-    const asked = [f, node, ...words].join(' ');
+    const callText = [f, node, ...words].join(' ');
     this.cluster.request(node, bodyOf(f, words), Infinity, (reply) => {
-      if (reply !== undefined) this.print(`client: ${asked}:${formatFields(reply)}`);
+      if (reply !== undefined) this.print(`client: ${callText}:${formatFields(reply)}`);
     });
   }
 

@@ -26,9 +26,9 @@ async function membersOf(env: ProgramEnv, node: NodeId): Promise<readonly Json[]
 
 const isLearner = (member: Json): boolean => fieldOf(member, 'isLearner') === true;
 
-function compactAction(about: string, physical: boolean): Action {
+function compactAction(description: string, physical: boolean): Action {
   return {
-    about,
+    about: description,
     async run(env, node) {
       const revision = Number(revisionOf(await callAsRoot(env, node, 'maintenance/status')));
       await sendAdminRequest(env, node, compactionRequest(revision, physical)).catch(

@@ -57,13 +57,13 @@ test.each([
 ])(
   'with `requests: %s`, an etcd cas reports the result of its nested transaction',
   async (requests, branch, inner, type) => {
-    const { port, received } = await mockServer((_, socket) =>
+    const { port, receivedChunks } = await mockServer((_, socket) =>
       socket.write(response({ succeeded: branch === 'success', responses: [{ response_txn: inner }] })),
     );
     const client = system.createClient(envWithPorts(port), { bugs: [], options: { requests } });
     onTestFinished(() => client.close());
     expect((await invokeAndWait(client, CAS)).type).toBe(type);
-    expect(bodyOf(received.join(''))).toMatchObject({
+    expect(bodyOf(receivedChunks.join(''))).toMatchObject({
       [branch]: [{ requestTxn: { compare: [{ key: 'azE=' }] } }],
     });
   },
@@ -72,11 +72,11 @@ test.each([
 test.each([false, true])(
   'with `reads: serializable`, only final reads are sent as linearizable (final: %s)',
   async (final) => {
-    const { port, received } = await mockServer((_, socket) => socket.write(response({})));
+    const { port, receivedChunks } = await mockServer((_, socket) => socket.write(response({})));
     const client = system.createClient(envWithPorts(port), { bugs: [], options: { reads: 'serializable' } });
     onTestFinished(() => client.close());
     await invokeAndWait(client, { f: 'read', key: 'k1', object: 'set', ...(final && { final }) });
-    expect(received.join('').includes('serializable')).toBe(!final);
+    expect(receivedChunks.join('').includes('serializable')).toBe(!final);
   },
 );
 
@@ -85,18 +85,18 @@ test.each([
   ['3.3.6', '/v3beta/'],
   ['3.4.3', '/v3/'],
 ])('the HTTP gateway of etcd %s is at %s', async (version, path) => {
-  const { port, received } = await mockServer((_, socket) => socket.write(response({})));
+  const { port, receivedChunks } = await mockServer((_, socket) => socket.write(response({})));
   await invokeAndWait(clientFor(system, { ...envWithPorts(port), versionOf: () => version }), GET);
-  expect(received[0]).toContain(`POST ${path}kv/range`);
+  expect(receivedChunks[0]).toContain(`POST ${path}kv/range`);
 });
 
 test("with `requests: beside-history`, an etcd write's transaction also reads an old revision", async () => {
-  const { port, received } = await mockServer((_, socket) =>
+  const { port, receivedChunks } = await mockServer((_, socket) =>
     socket.write(response({ succeeded: true, responses: [{ response_put: {} }, { response_range: {} }] })),
   );
   const client = clientFor(system, envWithPorts(port), { requests: 'beside-history' });
   expect((await invokeAndWait(client, { f: 'put', key: 'k1', value: '7' })).type).toBe('ok');
-  expect(bodyOf(received.join(''))).toMatchObject({
+  expect(bodyOf(receivedChunks.join(''))).toMatchObject({
     success: [{ requestPut: { key: 'azE=' } }, { requestRange: { revision: 1 } }],
   });
 });
@@ -108,7 +108,7 @@ test.each([
   'a retried lock acquire reuses its lease only if that is still alive (TTL %s: lease %s)',
   async (TTL, lease) => {
     let [grants, locks] = [0, 0];
-    const { port, received } = await mockServer((text, socket) => {
+    const { port, receivedChunks } = await mockServer((text, socket) => {
       if (text.includes('/lock/lock') && ++locks === 1) socket.destroy();
       else socket.write(response(text.includes('/lease/grant') ? { ID: String(++grants) } : { TTL }));
     });
@@ -116,6 +116,6 @@ test.each([
     const acquire = { f: 'acquire', key: 'k1', object: 'lease', value: { holder: `h${lease}`, ttl: 2000 } };
     expect((await invokeAndWait(client, acquire)).type).toBe('info');
     expect((await invokeAndWait(client, acquire)).type).toBe('ok');
-    expect(bodyOf(received.at(-1)!)).toMatchObject({ lease });
+    expect(bodyOf(receivedChunks.at(-1)!)).toMatchObject({ lease });
   },
 );

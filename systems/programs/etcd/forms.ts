@@ -24,7 +24,7 @@ const STEP_FIELDS_BY_PATH: { readonly [path: string]: readonly [request: string,
 /** A comparison that is always false, because no version is negative. */
 const ALWAYS_FALSE = { key: toBase64('never'), target: 'VERSION', result: 'LESS', version: 0 };
 /** The time to live of a lease that outlasts every run, in seconds. */
-const LONG_TTL = 30 * 86_400;
+const LONG_TTL_SECONDS = 30 * 86_400;
 
 const withBodyFields = ({ path, body }: Request, fields: { readonly [name: string]: Json }): Request => ({
   path,
@@ -65,7 +65,7 @@ const FORMS: { readonly [name: string]: RequestForm } = {
   },
   async leased(request, send) {
     if (request.path !== PUT) return send(request);
-    const lease = fieldOf(await send({ path: LEASE_GRANT_PATH, body: { TTL: LONG_TTL } }), 'ID');
+    const lease = fieldOf(await send({ path: LEASE_GRANT_PATH, body: { TTL: LONG_TTL_SECONDS } }), 'ID');
     return send(withBodyFields(request, { lease }));
   },
   // Lease IDs are signed, so half of the random IDs are negative.

@@ -14,7 +14,7 @@ export const USER = 'faultline';
 /** The password of both users. The cluster is reachable only from within the run. */
 const PASSWORD = 'test';
 /** Timeout of an administrative request, in ms. */
-const ADMIN_TIMEOUT = 10_000;
+const ADMIN_TIMEOUT_MS = 10_000;
 
 export const INVALID_TOKEN = 'etcdserver: invalid auth token';
 /** The errors for a missing, forgotten or outdated token. */
@@ -66,8 +66,8 @@ export function addressOf(env: ProgramEnv, node: NodeId): Address {
 
 /** Returns the request that logs in with the plan's `system.login`, if there is one. */
 function planLoginRequest(env: ProgramEnv, node: NodeId): Request | undefined {
-  const given = env.reach(node, CLIENT_PORT).login;
-  return given && loginRequest(given.user ?? 'root', given.password ?? '');
+  const planLogin = env.reach(node, CLIENT_PORT).login;
+  return planLogin && loginRequest(planLogin.user ?? 'root', planLogin.password ?? '');
 }
 
 /**
@@ -82,15 +82,16 @@ export async function sendAsObserver(
 ): Promise<HttpResponse> {
   const send = (one: Request, token?: string): Promise<HttpResponse> =>
     sendOnce(addressOf(env, node), httpRequest(env, node, one, token), timeout, new PlainHttpSender());
-  const given = planLoginRequest(env, node);
-  const known = given === undefined ? rootTokens() : tokenByMember();
-  if (given === undefined || known.has(node)) {
-    const response = await send(request, known.get(node));
-    if (!NEEDS_LOGIN.test(response.body) || (given === undefined && !authState().isEnabled)) return response;
-    known.delete(node);
+  const planLogin = planLoginRequest(env, node);
+  const tokens = planLogin === undefined ? rootTokens() : tokenByMember();
+  if (planLogin === undefined || tokens.has(node)) {
+    const response = await send(request, tokens.get(node));
+    if (!NEEDS_LOGIN.test(response.body) || (planLogin === undefined && !authState().isEnabled))
+      return response;
+    tokens.delete(node);
   }
-  known.set(node, parseToken(await send(given ?? loginRequest('root'))));
-  return send(request, known.get(node));
+  tokens.set(node, parseToken(await send(planLogin ?? loginRequest('root'))));
+  return send(request, tokens.get(node));
 }
 
 function parseToken(response: HttpResponse): string {
@@ -164,7 +165,7 @@ export class Gateway {
 /** Sends a request as root, and returns the raw response. */
 export async function sendAsRoot(env: ProgramEnv, node: NodeId, request: Request): Promise<HttpResponse> {
   const send = (one: Request, token?: string): Promise<HttpResponse> =>
-    sendOnce(env.reach(node, CLIENT_PORT), httpRequest(env, node, one, token), ADMIN_TIMEOUT);
+    sendOnce(env.reach(node, CLIENT_PORT), httpRequest(env, node, one, token), ADMIN_TIMEOUT_MS);
   if (!authState().isEnabled) return send(request);
   return send(request, parseToken(await send(loginRequest('root'))));
 }

@@ -12,9 +12,10 @@ import { allHaveLeader, statusOf } from './status.ts';
 
 const PEER_PORT = 2380;
 
-const count = (about: string) =>
-  ({ about: `${about}; 0 is etcd's default`, kind: 'count', default: 0, min: 0, max: 1e9 }) as const;
-const durationOption = (about: string) => ({ ...count(about), kind: 'duration', max: 50_000 }) as const;
+const count = (description: string) =>
+  ({ about: `${description}; 0 is etcd's default`, kind: 'count', default: 0, min: 0, max: 1e9 }) as const;
+const durationOption = (description: string) =>
+  ({ ...count(description), kind: 'duration', max: 50_000 }) as const;
 
 export const system: ProgramSystem = {
   name: 'etcd',
@@ -138,9 +139,9 @@ export const system: ProgramSystem = {
 
 /** Returns the flags for the options that are set and that the release has. */
 function flagsOf(options: OptionValues, version: string | undefined): readonly string[] {
-  const flag = (option: string, since: string, text: (value: number) => string): readonly string[] => {
+  const flag = (option: string, minVersion: string, text: (value: number) => string): readonly string[] => {
     const value = Math.round(Number(options[option] ?? 0));
-    return value > 0 && isAtLeast(version, since) ? text(value).split(' ') : [];
+    return value > 0 && isAtLeast(version, minVersion) ? text(value).split(' ') : [];
   };
   const experimental = isAtLeast(version, '3.6') ? '--' : '--experimental-';
   return [

@@ -7,7 +7,7 @@ import { addressOf, sendAsObserver } from './gateway.ts';
 import { fieldOf } from './requests.ts';
 
 /** In ms, generous for slow machines. */
-const TIMEOUT = 3000;
+const TIMEOUT_MS = 3000;
 
 interface MemberStatus {
   readonly hasLeader: boolean;
@@ -30,25 +30,25 @@ export async function allHaveLeader(env: ProgramEnv, nodes: readonly NodeId[]): 
 }
 
 async function fetchMemberStatus(env: ProgramEnv, node: NodeId): Promise<MemberStatus> {
-  const response = await sendAsObserver(env, node, { path: '/v3/maintenance/status', body: {} }, TIMEOUT);
+  const response = await sendAsObserver(env, node, { path: '/v3/maintenance/status', body: {} }, TIMEOUT_MS);
   if (response.status === 200) return parseStatusResponse(node, JSON.parse(response.body) as Json);
   // Some releases, such as 3.5.30 and 3.6.0 to 3.6.11, show the status only to root.
   if (response.body.includes('permission denied')) {
-    const metrics = await sendOnce(addressOf(env, node), { method: 'GET', path: '/metrics' }, TIMEOUT);
+    const metrics = await sendOnce(addressOf(env, node), { method: 'GET', path: '/metrics' }, TIMEOUT_MS);
     if (metrics.status === 200) return parseMetrics(node, metrics.body);
   }
   throw new Error(`${node}: ${statusText(response)}`);
 }
 
 function parseStatusResponse(node: NodeId, status: Json): MemberStatus {
-  const own = String(fieldOf(fieldOf(status, 'header'), 'member_id'));
+  const ownId = String(fieldOf(fieldOf(status, 'header'), 'member_id'));
   const leader = String(fieldOf(status, 'leader'));
   const applied = Number(fieldOf(status, 'raftAppliedIndex'));
-  nodesById().set(own, node);
+  nodesById().set(ownId, node);
   return {
     hasLeader: Number(leader) > 0,
     status: {
-      role: leader === own ? 'leader' : 'follower',
+      role: leader === ownId ? 'leader' : 'follower',
       leader: nodesById().get(leader) ?? null,
       term: Number(fieldOf(status, 'raftTerm')),
       logEnd: Number(fieldOf(status, 'raftIndex')),

@@ -59,15 +59,15 @@ export async function performOnStream(
       const node = attempt.node!;
       const asksForProgress =
         gateway.drawForm() === PROGRESS_REQUEST && isAtLeast(env.versionOf?.(node), '3.4');
-      const opened = new WatchStream(env, node, {
+      const openedStream = new WatchStream(env, node, {
         from: Number(fieldOf(value, 'from')),
         token,
         asksForProgress,
       });
-      attempt.onAbort(() => opened.close());
-      await opened.whenCreated;
-      attempt.connected();
-      streams().set(key, opened);
+      attempt.onAbort(() => openedStream.close());
+      await openedStream.whenCreated;
+      attempt.markConnected();
+      streams().set(key, openedStream);
       return { kind: 'ok' };
     }
     case 'close':
@@ -77,7 +77,7 @@ export async function performOnStream(
     default:
       if (stream === undefined) return { kind: 'declined', error: 'the stream is not open' };
       attempt.node = stream.node;
-      return ok(stream.take());
+      return ok(stream.takeItems());
   }
 }
 
@@ -88,7 +88,7 @@ interface WatchOptions {
   readonly asksForProgress: boolean;
 }
 
-/** One watch. Its socket is read only in `take`, so a watcher that does not poll exerts backpressure on the member. */
+/** One watch. Its socket is read only in `takeItems`, so a watcher that does not poll exerts backpressure on the member. */
 class WatchStream {
   readonly node: NodeId;
   /** Resolves when the member has created the watch. */
@@ -136,7 +136,7 @@ class WatchStream {
   }
 
   /** Returns what has arrived since the last call. */
-  take(): readonly Json[] {
+  takeItems(): readonly Json[] {
     this.#read();
     return this.#items.splice(0);
   }

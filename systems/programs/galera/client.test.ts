@@ -39,10 +39,10 @@ test('a transaction whose connection breaks before the commit has the outcome fa
   expect((await invokeAndWait(clientOf(port), { f: 'txn', value: [['w', 'k1', 1]] })).type).toBe('fail');
 });
 
-test('the client moves to the next node if one is unreachable or rejects statements', async () => {
-  const alone = await mysqlServer((socket) => socket.write(mysqlError(1047)));
+test('the Galera client moves to the next node if one is unreachable or rejects statements', async () => {
+  const isolatedServer = await mysqlServer((socket) => socket.write(mysqlError(1047)));
   const ready = await mysqlServer((socket) => socket.write(okPacket(1)));
-  const client = clientOf(await closedPort(), alone.port, ready.port);
+  const client = clientOf(await closedPort(), isolatedServer.port, ready.port);
   expect(await invokeAndWait(client, ADD)).toEqual({ type: 'fail', node: 'n1', error: 'ECONNREFUSED' });
   expect(await invokeAndWait(client, ADD)).toEqual({
     type: 'fail',
@@ -52,8 +52,8 @@ test('the client moves to the next node if one is unreachable or rejects stateme
   expect(await invokeAndWait(client, ADD)).toEqual({ type: 'ok', node: 'n3' });
 });
 
-test('the client disables automatic statement retries before its first write', async () => {
-  const { port, received } = await mysqlServer((socket) => socket.write(okPacket(1)));
+test('the Galera client disables automatic statement retries before its first write', async () => {
+  const { port, receivedChunks } = await mysqlServer((socket) => socket.write(okPacket(1)));
   await invokeAndWait(clientOf(port), ADD);
-  expect(received.join('')).toMatch(/wsrep_retry_autocommit = 0.*insert/s);
+  expect(receivedChunks.join('')).toMatch(/wsrep_retry_autocommit = 0.*insert/s);
 });

@@ -90,9 +90,9 @@ const galeraServer: Server = {
     async ready(env, nodes) {
       const all = await Promise.all(nodes.map((node) => variablesOf(env, node)));
       return all.every(
-        (said) =>
-          said.get('wsrep_local_state_comment') === 'Synced' &&
-          said.get('wsrep_cluster_size') === String(nodes.length),
+        (variables) =>
+          variables.get('wsrep_local_state_comment') === 'Synced' &&
+          variables.get('wsrep_cluster_size') === String(nodes.length),
       );
     },
     status: statusOf,
@@ -161,8 +161,8 @@ async function variablesOf(env: ProgramEnv, node: NodeId): Promise<ReadonlyMap<u
 }
 
 async function statusOf(env: ProgramEnv, node: NodeId): Promise<ProgramStatus | undefined> {
-  const said = await variablesOf(env, node);
-  const applied = Number(said.get('wsrep_last_committed'));
-  const role = ROLE_BY_STATE[String(said.get('wsrep_local_state_comment'))] ?? 'joining';
+  const variables = await variablesOf(env, node);
+  const applied = Number(variables.get('wsrep_last_committed'));
+  const role = ROLE_BY_STATE[String(variables.get('wsrep_local_state_comment'))] ?? 'joining';
   return { role, leader: null, ...(applied > 0 && { applied }) };
 }

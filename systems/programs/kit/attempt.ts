@@ -36,7 +36,7 @@ export class Attempt {
   }
 
   /** Records that the node accepted a connection. Throws after the deadline. */
-  connected(): void {
+  markConnected(): void {
     this.#check();
     if (this.#stage === 'connecting') this.#stage = 'connected';
   }
@@ -45,13 +45,13 @@ export class Attempt {
    * Call immediately before sending a request that can take effect. An earlier error or timeout is recorded as
    * `fail`, which is true only because this method throws after the deadline.
    */
-  sending(): void {
+  markSending(): void {
     this.#check();
     this.#stage = 'sent';
   }
 
   /** Records that the node rejected the request without any effect, so that it may be sent to another node. */
-  redirected(): void {
+  markRedirected(): void {
     this.#stage = 'connecting';
   }
 

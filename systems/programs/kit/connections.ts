@@ -19,11 +19,11 @@ export class Connections<Key, Connection> {
   }
 
   /** The connection is closed if the attempt is aborted, so a late reply is never taken for the next one. */
-  async use(key: Key, attempt: Attempt): Promise<Connection> {
-    const entry = this.#entries.get(key) ?? this.#open(key);
+  async acquire(key: Key, attempt: Attempt): Promise<Connection> {
+    const entry = this.#entries.get(key) ?? this.#openConnection(key);
     const connection = await entry.openPromise;
     attempt.onAbort(() => this.#discard(key, entry));
-    attempt.connected();
+    attempt.markConnected();
     return connection;
   }
 
@@ -40,7 +40,7 @@ export class Connections<Key, Connection> {
     for (const [key, entry] of this.#entries) this.#discard(key, entry);
   }
 
-  #open(key: Key): ConnectionEntry<Connection> {
+  #openConnection(key: Key): ConnectionEntry<Connection> {
     const discard = (): void => this.#discard(key, entry);
     const entry: ConnectionEntry<Connection> = { openPromise: this.#connector.open(key, discard) };
     this.#entries.set(key, entry);

@@ -24,7 +24,7 @@ export interface HttpResponse {
   readonly body: string;
 }
 
-export type Progress = Pick<Attempt, 'onAbort' | 'connected' | 'sending'>;
+export type Progress = Pick<Attempt, 'onAbort' | 'markConnected' | 'markSending'>;
 
 export interface RequestSender {
   /** `canTakeEffect` is false for a request that only reads, even as part of a write operation. */
@@ -77,8 +77,8 @@ export class HttpSender implements RequestSender {
       // Node writes the request as soon as the socket is connected.
       const onConnect = (): void => {
         if (sent.destroyed) return;
-        if (canTakeEffect) attempt.sending();
-        else attempt.connected();
+        if (canTakeEffect) attempt.markSending();
+        else attempt.markConnected();
       };
       sent.on('socket', (socket) =>
         socket.connecting ? socket.once(tls ? 'secureConnect' : 'connect', onConnect) : onConnect(),
@@ -106,7 +106,7 @@ export function authorizationOf({ user = '', password, token, header }: Credenti
   return { authorization: `Basic ${Buffer.from(`${user}:${password ?? ''}`).toString('base64')}` };
 }
 
-const NO_PROGRESS_TRACKING: Progress = { onAbort() {}, connected() {}, sending() {} };
+const NO_PROGRESS_TRACKING: Progress = { onAbort() {}, markConnected() {}, markSending() {} };
 
 /** Sends one request on a connection of its own, for probes and actions. Rejects after `timeout` ms. */
 export async function sendOnce(

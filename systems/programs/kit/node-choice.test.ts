@@ -16,7 +16,7 @@ function clientAt(home: string, routing: Routing = 'leader-writes') {
   /** Returns the node that was asked. */
   const ask = (invocation: Invocation, outcome: Outcome = { kind: 'ok' }, isReachable = true): string => {
     const attempt = new Attempt(env, choice.nodeFor(invocation), 1000);
-    if (isReachable) attempt.sending();
+    if (isReachable) attempt.markSending();
     choice.recordOutcome(invocation, outcome, attempt);
     return attempt.node!;
   };

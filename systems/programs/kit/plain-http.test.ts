@@ -42,14 +42,16 @@ test.for([
 async function serve(answer: (socket: Socket) => void) {
   const requests: string[][] = [];
   const server = createServer((socket) => {
-    const own = requests[requests.push([]) - 1]!;
-    socket.on('data', (bytes) => own.push(bytes.toString()) && answer(socket)).on('error', () => undefined);
+    const connectionRequests = requests[requests.push([]) - 1]!;
+    socket
+      .on('data', (bytes) => connectionRequests.push(bytes.toString()) && answer(socket))
+      .on('error', () => undefined);
   });
   await once(server.listen(0, '127.0.0.1'), 'listening');
   const sender = new PlainHttpSender();
   onTestFinished(() => (sender.close(), void server.close()));
   const address = { host: '127.0.0.1', port: (server.address() as AddressInfo).port };
-  const attempt = { onAbort: vi.fn(), connected: vi.fn(), sending: vi.fn() };
+  const attempt = { onAbort: vi.fn(), markConnected: vi.fn(), markSending: vi.fn() };
   return { requests, attempt, address, send: () => sender.send(address, REQUEST, attempt) };
 }
 
@@ -75,12 +77,12 @@ test.for([
   const { requests, attempt, send } = await serve((socket) => socket.end(text!));
   await expect(send()).rejects.toMatchObject({ message, code: 'ECONNRESET' });
   expect(requests.flat()).toHaveLength(1);
-  expect(attempt.sending).toHaveBeenCalledOnce();
+  expect(attempt.markSending).toHaveBeenCalledOnce();
 });
 
 test('an HTTP request is not written if its deadline has passed while it connected', async () => {
   const { requests, attempt, send } = await serve((socket) => socket.end(`${OK_STATUS_LINE}\r\n`));
-  attempt.sending.mockImplementationOnce(() => {
+  attempt.markSending.mockImplementationOnce(() => {
     throw new Error('timeout');
   });
   await expect(send()).rejects.toThrow('timeout');

@@ -26,7 +26,7 @@ export class PlainHttpSender implements RequestSender {
   ): Promise<HttpResponse> {
     // Throws after the deadline, before a connection exists.
     attempt.onAbort(() => undefined);
-    const connection = this.#idleConnectionTo(address) ?? this.#open(address);
+    const connection = this.#idleConnectionTo(address) ?? this.#openConnection(address);
     return connection.exchange(requestText(address, message), attempt, canTakeEffect);
   }
 
@@ -35,12 +35,13 @@ export class PlainHttpSender implements RequestSender {
   }
 
   #idleConnectionTo({ host, port }: Address): Connection | undefined {
-    for (const each of this.#connections)
-      if (each.isIdle && each.address.host === host && each.address.port === port) return each;
+    for (const connection of this.#connections)
+      if (connection.isIdle && connection.address.host === host && connection.address.port === port)
+        return connection;
     return undefined;
   }
 
-  #open(address: Address): Connection {
+  #openConnection(address: Address): Connection {
     const connection = new Connection(address, () => this.#connections.delete(connection));
     this.#connections.add(connection);
     return connection;
@@ -83,8 +84,8 @@ class Connection {
   exchange(text: string, attempt: Progress, canTakeEffect: boolean): Promise<HttpResponse> {
     return new Promise((resolve, reject) => {
       const send = (): void => {
-        if (canTakeEffect) attempt.sending();
-        else attempt.connected();
+        if (canTakeEffect) attempt.markSending();
+        else attempt.markConnected();
         this.#socket.ref().write(text);
       };
       const exchange = (this.#pendingExchange = { reader: new ResponseReader(), send, resolve, reject });

@@ -10,7 +10,7 @@ test('a final read avoids a secondary, which may lag', async () => {
     cursor: { id: BSON.Long.ZERO, ns: 'faultline.documents', firstBatch: [{ value }] },
   });
   const secondary = await mongoServer((socket) => {
-    const needsPrimary = secondary.received.at(-1)!.includes('linearizable');
+    const needsPrimary = secondary.receivedChunks.at(-1)!.includes('linearizable');
     socket.write(mongoAnswer(needsPrimary ? { ok: 0, code: 10_107, errmsg: 'not master' } : cursor([])));
   });
   const primary = await mongoServer((socket) => socket.write(mongoAnswer(cursor(['1']))));
@@ -38,7 +38,7 @@ test.each([
   ['matches', { ok: 1, n: 1, nModified: 1 }, 'ok', 'ok'],
 ])(
   'a MongoDB cas that %s is a fail only if it changed nothing and was not retried',
-  async (_, answer, once, retried) => {
+  async (_, answer, withoutRetry, retried) => {
     let requests = 0;
     const { port } = await mongoServer((socket) =>
       ++requests === 1 ? socket.destroy() : socket.write(mongoAnswer(answer)),
@@ -47,6 +47,6 @@ test.each([
     const cas = { f: 'cas', key: 'k1', value: ['1', '2'] };
     expect((await invokeAndWait(client, cas)).type).toBe(retried);
     expect(requests).toBe(2);
-    expect((await invokeAndWait(client, cas)).type).toBe(once);
+    expect((await invokeAndWait(client, cas)).type).toBe(withoutRetry);
   },
 );

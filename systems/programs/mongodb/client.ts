@@ -59,7 +59,7 @@ export class MongoAdapter implements Adapter {
   }
 
   async invoke(invocation: Invocation, attempt: Attempt): Promise<Outcome> {
-    const client = await this.#connections.use(attempt.node!, attempt);
+    const client = await this.#connections.acquire(attempt.node!, attempt);
     const isTransaction = invocation.f === 'txn';
     try {
       return await (isTransaction
@@ -82,10 +82,10 @@ export class MongoAdapter implements Adapter {
     const steps = async (): Promise<Json> => {
       const results: Json[] = [];
       for (const step of value as unknown as readonly MicroOp[]) {
-        attempt.connected(); // throws after the deadline, which also ends the client library's retries
+        attempt.markConnected(); // throws after the deadline, which also ends the client library's retries
         results.push([step[0], step[1], await performStep(client.db(this.#database), step, { session })]);
       }
-      attempt.sending();
+      attempt.markSending();
       return results;
     };
     try {
@@ -114,7 +114,7 @@ export class MongoAdapter implements Adapter {
       const result = await documents.updateOne({ _id, ...filter }, counted, { writeConcern, upsert });
       return result.matchedCount + result.upsertedCount > 0 ? { kind: 'ok' } : NO_MATCH;
     };
-    attempt.sending();
+    attempt.markSending();
     switch (operation.name) {
       case 'get': {
         const text = await read();

@@ -8,7 +8,7 @@ import { CONFIG_SET, createCollections, formCluster, replicaSets } from './clust
 import { runCommand, loadLibrary, MONGODB_PORT } from './library.ts';
 
 /** How long to look for the primary of a running replica set, in ms. */
-const PRIMARY_TIMEOUT = 10_000;
+const PRIMARY_TIMEOUT_MS = 10_000;
 
 const readinessAndStatus: NodeProgram = {
   async ready(env, nodes) {
@@ -31,7 +31,7 @@ export const system: ProgramSystem = {
   attach: {
     ports: [MONGODB_PORT],
     options: ['readConcern', 'writeConcern', 'retries', 'socketTimeout'],
-    hooks: { status: statusOf, prepare: (env) => createCollections(env, PRIMARY_TIMEOUT) },
+    hooks: { status: statusOf, prepare: (env) => createCollections(env, PRIMARY_TIMEOUT_MS) },
   },
   options: {
     readConcern: {

@@ -8,14 +8,14 @@ import { mysql, PROBE_LOGIN } from '../sql/mysql/index.ts';
 import { isMariaDb, ROLE_FILE, SOURCE_FILE } from './server.ts';
 
 /** Timeout of a probe, and of a change of replication, ms. */
-const PROBE_TIMEOUT = 3000;
-const CHANGE_TIMEOUT = 60_000;
+const PROBE_TIMEOUT_MS = 3000;
+const CHANGE_TIMEOUT_MS = 60_000;
 
 export async function queryRows(
   env: ProgramEnv,
   node: NodeId,
   text: string,
-  timeout = PROBE_TIMEOUT,
+  timeout = PROBE_TIMEOUT_MS,
 ): Promise<readonly Row[]> {
   return (await queryOnNewConnection(mysql, env, node, PROBE_LOGIN, [text], timeout)).rows ?? [];
 }
@@ -44,13 +44,13 @@ export async function followPrimary(env: ProgramEnv, node: NodeId, runOn: RunOn)
     `${change} ${settings.map((one) => `${source}_${one}`).join(', ')}`,
     `start ${replica}`,
   ];
-  await queryOnNewConnection(mysql, env, node, mysql.login, statements, CHANGE_TIMEOUT);
+  await queryOnNewConnection(mysql, env, node, mysql.login, statements, CHANGE_TIMEOUT_MS);
 }
 
 export async function promote(env: ProgramEnv, node: NodeId, runOn: RunOn): Promise<string> {
   const version = env.versionOf?.(node);
   const { replica } = replicationKeywords(version);
-  const send = (text: string): Promise<readonly Row[]> => queryRows(env, node, text, CHANGE_TIMEOUT);
+  const send = (text: string): Promise<readonly Row[]> => queryRows(env, node, text, CHANGE_TIMEOUT_MS);
   await send(`stop ${replica} io_thread`);
   const [status] = await send(`show ${replica} status`);
   if (status === undefined) throw new Error(`${node} is not a standby`);

@@ -13,14 +13,14 @@ const standbyServer = () => postgresServer({ isStandby: true, answer: answerWith
 const envFor = (servers: readonly { readonly port: number }[]) =>
   envWithPorts(...servers.map(({ port }) => port));
 
-test('a connection that is still open after an operation is reused by the next', async () => {
-  let greeted: Socket | undefined;
-  const slow = await postgresServer({ greet: (socket) => (greeted ??= socket) });
+test('the PostgreSQL client reuses a connection that is still open for its next operation', async () => {
+  let greetedSocket: Socket | undefined;
+  const slow = await postgresServer({ greet: (socket) => (greetedSocket ??= socket) });
   const client = clientFor(system, envWithPorts(slow.port));
   expect(await invokeAndWait(client, PUT, 1)).toEqual({ type: 'fail', error: 'timeout while connecting' });
   const next = invokeAndWait(client, PUT);
-  await expect.poll(() => greeted).toBeDefined();
-  greeted!.write(GREETING);
+  await expect.poll(() => greetedSocket).toBeDefined();
+  greetedSocket!.write(GREETING);
   expect(await next).toEqual({ type: 'ok', node: 'n1' });
   expect(slow.connections()).toBe(1);
 });
@@ -65,10 +65,10 @@ test('a PostgreSQL session has the isolation level of the plan, whatever the env
   vi.stubEnv('PGSSLMODE', 'require');
   vi.stubEnv('PGOPTIONS', '-c default_transaction_read_only=on');
   onTestFinished(() => void vi.unstubAllEnvs());
-  const { port, received } = await postgresServer();
+  const { port, receivedChunks } = await postgresServer();
   const client = clientFor(system, envWithPorts(port), { isolation: 'serializable' });
   expect((await invokeAndWait(client, PUT)).type).toBe('ok');
-  expect(received[0]).toContain('options\0-c default_transaction_isolation=serializable\0');
+  expect(receivedChunks[0]).toContain('options\0-c default_transaction_isolation=serializable\0');
 });
 
 test.each(['FEHLER', 'ERREUR', 'ОШИБКА'])(

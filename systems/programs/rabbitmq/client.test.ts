@@ -63,7 +63,7 @@ test("the RabbitMQ client's final drain retries an empty queue, because a broken
   });
 });
 
-test('the client moves to the next broker if one is unreachable', async () => {
+test('the RabbitMQ client moves to the next broker if one is unreachable', async () => {
   const { port } = await mockBroker((_, socket) => socket.write(ackFrame));
   const client = clientOf(await closedPort(), port);
   expect(await invokeAndWait(client, ENQUEUE)).toEqual({ type: 'fail', node: 'n1', error: 'ECONNREFUSED' });

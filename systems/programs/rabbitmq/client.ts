@@ -14,8 +14,8 @@ import { connectToBroker, closeConnection } from './connection.ts';
 import type { AmqpChannel, AmqpConnection } from './library.ts';
 
 /** How long a broker may keep unacknowledged messages for a broken connection, ms. */
-const REQUEUE_DELAY = 8000;
-const POLL_INTERVAL = 100;
+const REQUEUE_DELAY_MS = 8000;
+const POLL_INTERVAL_MS = 100;
 
 type QueueArguments = { readonly [argument: string]: Json };
 
@@ -45,7 +45,7 @@ export class RabbitAdapter implements Adapter {
   }
 
   async invoke({ f, key = 'k1', value = null, final }: Invocation, attempt: Attempt): Promise<Outcome> {
-    const open = await this.#channels.use(attempt.node!, attempt);
+    const open = await this.#channels.acquire(attempt.node!, attempt);
     if (!open.declaredQueues.has(key)) {
       await open.channel.assertQueue(key, { durable: true, arguments: this.#queueArguments });
       open.declaredQueues.add(key);
@@ -69,21 +69,21 @@ export class RabbitAdapter implements Adapter {
     for (;;) {
       const message = await channel.get(queue, { noAck: false });
       if (message !== false) {
-        attempt.sending();
+        attempt.markSending();
         channel.ack(message);
         return { kind: 'ok', value: decodeElement(message.content.toString()) };
       }
-      if (!isFinal || this.#env.now() - this.#finalDequeuesStart! > REQUEUE_DELAY)
+      if (!isFinal || this.#env.now() - this.#finalDequeuesStart! > REQUEUE_DELAY_MS)
         return { kind: 'ok', value: null };
-      if (attempt.timeLeft < 2 * POLL_INTERVAL) return { kind: 'declined', error: 'empty for now' };
-      await sleep(POLL_INTERVAL);
+      if (attempt.timeLeft < 2 * POLL_INTERVAL_MS) return { kind: 'declined', error: 'empty for now' };
+      await sleep(POLL_INTERVAL_MS);
     }
   }
 }
 
 async function enqueue(open: OpenChannel, queue: string, value: Json, attempt: Attempt): Promise<Outcome> {
   open.isReturned = false;
-  attempt.sending();
+  attempt.markSending();
   // A negative confirm rejects: the message may still be in the queue.
   await new Promise<void>((resolve, reject) => {
     const options = { persistent: true, mandatory: true };

@@ -12,16 +12,22 @@ const TIMEOUT_MS = 3000;
 
 /** Connects to a node. Rejects if the connection fails. */
 export async function connectToBroker(env: ProgramEnv, node: NodeId): Promise<AmqpConnection> {
-  const plain = env.reach(node, AMQP_PORT);
-  const { host, port, tls, login, ...from } = plain.tls === undefined ? plain : env.reach(node, TLS_PORT);
-  const where = {
+  const plainAddress = env.reach(node, AMQP_PORT);
+  const { host, port, tls, login, ...from } =
+    plainAddress.tls === undefined ? plainAddress : env.reach(node, TLS_PORT);
+  const settings = {
     protocol: tls === undefined ? 'amqp' : 'amqps',
     hostname: host,
     port,
     heartbeat: HEARTBEAT_SECONDS,
     ...(login && { username: login.user, password: login.password }),
   };
-  const connection = await loadAmqp().connect(where, { ...from, ...tls, timeout: TIMEOUT_MS, noDelay: true });
+  const connection = await loadAmqp().connect(settings, {
+    ...from,
+    ...tls,
+    timeout: TIMEOUT_MS,
+    noDelay: true,
+  });
   connection.on('error', () => undefined); // `close` follows
   return connection;
 }

@@ -94,8 +94,8 @@ export const system: ProgramSystem = {
     },
     ready: async (env, nodes, runOn) => (await isCluster(nodes, runOn)) && allAcceptLogins(env, nodes),
     async status(env, node, runOn) {
-      const said = await evalOnBroker(node, runOn, `ra_leaderboard lookup_leader ['${FIRST_QUEUE}']`);
-      const leader = env.nodes.find((other) => said.includes(nameOf(other))) ?? null;
+      const output = await evalOnBroker(node, runOn, `ra_leaderboard lookup_leader ['${FIRST_QUEUE}']`);
+      const leader = env.nodes.find((other) => output.includes(nameOf(other))) ?? null;
       return { role: leader === node ? 'leader' : 'follower', leader };
     },
   },

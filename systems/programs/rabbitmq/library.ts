@@ -5,7 +5,7 @@ import { requireFromProject } from '../wire/project-module.ts';
 export interface AmqpConnection {
   createConfirmChannel(): Promise<AmqpChannel>;
   on(event: 'error' | 'close', listen: () => void): void;
-  readonly connection: { readonly stream: { destroy(why: Error): void } };
+  readonly connection: { readonly stream: { destroy(error: Error): void } };
 }
 
 export interface AmqpChannel {
@@ -24,7 +24,7 @@ export interface AmqpMessage {
 type Settings = { readonly [name: string]: unknown };
 
 interface AmqpLibrary {
-  connect(where: Settings, socket: Settings): Promise<AmqpConnection>;
+  connect(settings: Settings, socket: Settings): Promise<AmqpConnection>;
 }
 
 /** Returns the client library. Throws an error with installation instructions if it is missing. */

@@ -22,7 +22,7 @@ import {
   commandAction,
   serverCommandLine,
   settingArguments,
-  whySpins,
+  busyLoopReason,
   WAIT_OPTION,
 } from '../redis/shared.ts';
 import { RESHARDING_ACTIONS } from './resharding.ts';
@@ -62,7 +62,7 @@ export const system: ProgramSystem = {
   marks: MARKS,
   isReusable: true,
   program: {
-    whySpins,
+    whySpins: busyLoopReason,
     needs: [REDIS_SERVER, REDIS_CLI],
     ports: [REDIS_PORT, BUS_PORT],
     command: ({ id, address, addressOf, data, options }) => ({

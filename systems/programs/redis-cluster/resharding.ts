@@ -8,7 +8,7 @@ import { ErrorReply, type RespValue } from '../wire/resp.ts';
 /** How long a slot stays in migration before and after its keys move, so that clients meet both states, in ms. */
 const MIGRATION_STEP_DELAY_MS = 100;
 /** Timeouts of one MIGRATE and of an atomic migration, in ms. */
-const MIGRATE_TIMEOUT = 2000;
+const MIGRATE_TIMEOUT_MS = 2000;
 const ATOMIC_MIGRATION_TIMEOUT_MS = 10_000;
 /**
  * Matches a master in the reply to CLUSTER NODES: its ID, host and port. It must own slots, because a new replica is
@@ -29,7 +29,7 @@ interface SlotMove {
   readonly key: string;
   readonly source: MasterNode;
   readonly target: MasterNode;
-  readonly others: readonly MasterNode[];
+  readonly otherMasters: readonly MasterNode[];
 }
 
 async function send(env: ProgramEnv, node: NodeId, ...words: readonly string[]): Promise<RespValue> {
@@ -43,8 +43,8 @@ async function send(env: ProgramEnv, node: NodeId, ...words: readonly string[]):
 async function chooseSlotMove(env: ProgramEnv, node: NodeId): Promise<SlotMove> {
   const lines = String(await send(env, node, 'cluster', 'nodes')).matchAll(MASTER_LINE);
   const masters = [...lines].flatMap(([, id = '', host = '', port = '']): MasterNode[] => {
-    const named = findNodeByAddress(env, host, Number(port));
-    return named === undefined ? [] : [{ node: named, id, host, port }];
+    const matchingNode = findNodeByAddress(env, host, Number(port));
+    return matchingNode === undefined ? [] : [{ node: matchingNode, id, host, port }];
   });
   const target = masters.find((master) => master.node === node);
   if (target === undefined) throw new ActionSkipped(`${node} is not a master`);
@@ -53,24 +53,24 @@ async function chooseSlotMove(env: ProgramEnv, node: NodeId): Promise<SlotMove> 
     const key = await send(env, source.node, 'randomkey');
     if (typeof key !== 'string') continue;
     const slot = String(await send(env, node, 'cluster', 'keyslot', key));
-    return { slot, key, source, target, others: rest.filter((master) => master !== source) };
+    return { slot, key, source, target, otherMasters: rest.filter((master) => master !== source) };
   }
   throw new ActionSkipped('no other master has a key');
 }
 
 /** Follows the steps and their order in the manual's page on CLUSTER SETSLOT. */
-async function migrateKeys(env: ProgramEnv, { slot, source, target, others }: SlotMove): Promise<void> {
+async function migrateKeys(env: ProgramEnv, { slot, source, target, otherMasters }: SlotMove): Promise<void> {
   await send(env, target.node, 'cluster', 'setslot', slot, 'importing', source.id);
   await send(env, source.node, 'cluster', 'setslot', slot, 'migrating', target.id);
   await sleep(MIGRATION_STEP_DELAY_MS);
-  const migrate = ['migrate', target.host, target.port, '', '0', String(MIGRATE_TIMEOUT), 'keys'];
+  const migrate = ['migrate', target.host, target.port, '', '0', String(MIGRATE_TIMEOUT_MS), 'keys'];
   for (;;) {
     const keys = (await send(env, source.node, 'cluster', 'getkeysinslot', slot, '4')) as readonly string[];
     if (keys.length === 0) break;
     await send(env, source.node, ...migrate, ...keys);
   }
   await sleep(MIGRATION_STEP_DELAY_MS);
-  for (const { node } of [target, source, ...others])
+  for (const { node } of [target, source, ...otherMasters])
     await send(env, node, 'cluster', 'setslot', slot, 'node', target.id);
 }
 
@@ -105,9 +105,12 @@ async function migrateAtomically(env: ProgramEnv, move: SlotMove): Promise<void>
   throw new Error(`${source.node} still serves slot ${slot} after ${ATOMIC_MIGRATION_TIMEOUT_MS / 1000} s`);
 }
 
-function slotMoveAction(about: string, migrate: (env: ProgramEnv, move: SlotMove) => Promise<void>): Action {
+function slotMoveAction(
+  description: string,
+  migrate: (env: ProgramEnv, move: SlotMove) => Promise<void>,
+): Action {
   return {
-    about,
+    about: description,
     async run(env, node) {
       const move = await chooseSlotMove(env, node);
       await migrate(env, move);

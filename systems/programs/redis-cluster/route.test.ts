@@ -12,10 +12,10 @@ const PUT = { f: 'put', key: 'k1', value: '7' };
 const HOSTS = ['127.0.0.1', 'localhost'];
 
 function clientOf(ports: readonly number[], options = {}): Client {
-  const plain = envWithPorts(...ports);
+  const baseEnv = envWithPorts(...ports);
   const env: ProgramEnv = {
-    ...plain,
-    reach: (node, port) => ({ ...plain.reach(node, port), host: HOSTS[plain.nodes.indexOf(node)]! }),
+    ...baseEnv,
+    reach: (node, port) => ({ ...baseEnv.reach(node, port), host: HOSTS[baseEnv.nodes.indexOf(node)]! }),
   };
   return clientFor(system, env, options);
 }
@@ -26,7 +26,7 @@ test('the client follows a MOVED redirect at once, and uses that node first afte
   const client = clientOf([other.port, master.port]);
   expect(await invokeAndWait(client, PUT)).toEqual({ type: 'ok', node: 'n2' });
   expect(await invokeAndWait(client, PUT)).toEqual({ type: 'ok', node: 'n2' });
-  expect([other.received.length, master.received.length]).toEqual([1, 2]);
+  expect([other.receivedChunks.length, master.receivedChunks.length]).toEqual([1, 2]);
 });
 
 test.each([
@@ -49,18 +49,18 @@ test.each([
     const importer = await answering({ exec: '*1\r\n+OK' });
     const client = clientOf([source.port, importer.port], { commands });
     expect(await invokeAndWait(client, PUT)).toEqual({ type: 'ok', node: 'n2' });
-    expect(namesIn(importer.received.join('')).join(' ')).toBe(expected);
+    expect(namesIn(importer.receivedChunks.join('')).join(' ')).toBe(expected);
     await invokeAndWait(client, PUT);
-    expect(namesIn(source.received.join('')).filter((name) => name === 'set')).toHaveLength(2);
+    expect(namesIn(source.receivedChunks.join('')).filter((name) => name === 'set')).toHaveLength(2);
   },
 );
 
-test('the client gives up on a redirect loop', async () => {
+test('the Redis Cluster client gives up on a redirect loop', async () => {
   const first = await mockServer((_, socket) => socket.write('-MOVED 12706 localhost:6379\r\n'));
   const second = await mockServer((_, socket) => socket.write('-MOVED 12706 127.0.0.1:6379\r\n'));
   const client = clientOf([first.port, second.port]);
   expect(await invokeAndWait(client, PUT)).toMatchObject({ type: 'fail', error: 'MOVED' });
-  expect(first.received.length + second.received.length).toBeLessThan(10);
+  expect(first.receivedChunks.length + second.receivedChunks.length).toBeLessThan(10);
 });
 
 test('the Redis Cluster client forgets a master that is unreachable or has no majority', async () => {

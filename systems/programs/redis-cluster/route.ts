@@ -18,8 +18,8 @@ export class ClusterRoute implements Route {
 
   nodeFor(key: string): NodeId {
     const { nodes } = this.#env;
-    const known = this.#masters.get(key);
-    if (known !== undefined) return known;
+    const cached = this.#masters.get(key);
+    if (cached !== undefined) return cached;
     const any = nodes[Math.floor(this.#env.random('cluster') * nodes.length)]!;
     this.#masters.set(key, any);
     return any;

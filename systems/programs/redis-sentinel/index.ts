@@ -21,7 +21,7 @@ import {
   REPLICATION_ACTIONS,
   commandAction,
   settingArguments,
-  whySpins,
+  busyLoopReason,
   WAIT_OPTION,
 } from '../redis/shared.ts';
 import { masterInfo, masterAccordingTo, nodesWithProcess, SENTINEL_PORT, SentinelRoute } from './route.ts';
@@ -60,7 +60,7 @@ export const system: ProgramSystem = {
   marks: MARKS,
   isReusable: true,
   program: {
-    whySpins,
+    whySpins: busyLoopReason,
     needs: [REDIS_SERVER],
     ports: [REDIS_PORT, SENTINEL_PORT],
     processes: { redis: serverCommand, sentinel: sentinelCommand },
@@ -143,16 +143,16 @@ async function haveSentinelsDiscoveredAll(env: ProgramEnv): Promise<boolean> {
   const [servers, sentinels] = [nodesWithProcess('redis', env), nodesWithProcess('sentinel', env)];
   const all = await Promise.all(sentinels.map((node) => masterInfo(env, node, groupOf(env, node))));
   return all.every(
-    (known) =>
-      known.get('num-other-sentinels') === String(sentinels.length - 1) &&
-      known.get('num-slaves') === String(servers.length - 1),
+    (info) =>
+      info.get('num-other-sentinels') === String(sentinels.length - 1) &&
+      info.get('num-slaves') === String(servers.length - 1),
   );
 }
 
 function redisConf(node: ProgramNode): string {
   const { id, address, addressOf, options } = node;
   const first = nodesWithProcess('redis', node)[0]!;
-  const least = Number(options['minReplicas']);
+  const minReplicas = Number(options['minReplicas']);
   return [
     `bind ${address}`,
     `port ${REDIS_PORT}`,
@@ -160,7 +160,7 @@ function redisConf(node: ProgramNode): string {
     'appendonly yes',
     `replica-announce-ip ${addressOf(id)}`,
     'repl-diskless-sync-delay 0',
-    ...(least > 0 ? [`min-replicas-to-write ${least}`, 'min-replicas-max-lag 1'] : []),
+    ...(minReplicas > 0 ? [`min-replicas-to-write ${minReplicas}`, 'min-replicas-max-lag 1'] : []),
     ...(id === first ? [] : [`replicaof ${addressOf(first)} ${REDIS_PORT}`]),
     '',
   ].join('\n');

@@ -5,7 +5,7 @@ import { system } from './index.ts';
 const respArray = (...items: unknown[]) =>
   `*${items.length}\r\n${items.map((item) => `$${String(item).length}\r\n${String(item)}\r\n`).join('')}`;
 
-test('a final read goes to the master of the latest failover', async () => {
+test('the Redis Sentinel client sends a final read to the master of the latest failover', async () => {
   // Each node answers as both a server and a Sentinel, and its Sentinel names the node itself as the master.
   const node = (epoch: number, elements: number[]) =>
     mockServer((text, socket) => {

@@ -9,7 +9,7 @@ export interface Batch {
   /** Returns the reply that the single command would have had. */
   extractReply(replies: readonly RespValue[]): RespValue;
   /** Returns the commands that depend on the replies, if there are any. They then determine the reply. */
-  next?(replies: readonly RespValue[]): Batch | undefined;
+  nextBatch?(replies: readonly RespValue[]): Batch | undefined;
 }
 
 export const firstReply = ([reply]: readonly RespValue[]): RespValue => reply ?? null;

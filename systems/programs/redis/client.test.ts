@@ -2,7 +2,7 @@ import { expect, onTestFinished, test } from 'vitest';
 import { clientFor, envWithPorts, invokeAndWait, mockServer } from '../testing/mock.ts';
 import { system } from './index.ts';
 
-test('the client decodes replies that arrive in pieces, and reuses one connection', async () => {
+test('the Redis client decodes replies that arrive in pieces, and reuses one connection', async () => {
   const replies = [['*2\r\n$1\r\n7\r\n$4\r', '\n"13"\r\n'], ['*0\r\n']];
   const { port, connections } = await mockServer((_, socket, n) => {
     for (const piece of replies[n]!) socket.write(piece);
@@ -23,10 +23,10 @@ test.each([
   [{ f: 'put', value: 7 }, 'set k1 json:7'],
   [{ f: 'cas', value: [null, '1'] }, 'setnx k1 1'],
 ])('the Redis client sends the operation %j as %s', async (invocation, command) => {
-  const { port, received } = await mockServer((_, socket) => socket.write(':1\r\n'));
+  const { port, receivedChunks } = await mockServer((_, socket) => socket.write(':1\r\n'));
   await invokeAndWait(clientFor(system, envWithPorts(port)), { key: 'k1', ...invocation });
   expect(
-    received[0]!
+    receivedChunks[0]!
       .split('\r\n')
       .filter((line) => /^[^*$]/.test(line))
       .join(' '),
@@ -116,24 +116,24 @@ test.each([
 ])(
   'if SET IFEQ is answered with %s, the client sends %j and reports the outcome %s',
   async (reply, sent, type) => {
-    const { port, received } = await mockServer((_, socket, n) =>
+    const { port, receivedChunks } = await mockServer((_, socket, n) =>
       socket.write(n === 0 ? `${reply}\r\n` : ':1\r\n'),
     );
     const client = clientFor(system, envWithPorts(port), { commands: 'synonyms' });
     expect((await invokeAndWait(client, { f: 'cas', key: 'k1', value: ['7', '8'] })).type).toBe(type);
-    const words = received.map((text) => text.split('\r\n').filter((line) => /^[^*$]/.test(line)));
+    const words = receivedChunks.map((text) => text.split('\r\n').filter((line) => /^[^*$]/.test(line)));
     expect(words.map((one) => (one[0] === 'eval' ? 'eval' : one.join(' ')))).toEqual(sent);
   },
 );
 
 test("on an existing Redis server, the client's function library has the run's prefix and is deleted at the end", async () => {
-  const { port, received } = await mockServer((text, socket) =>
+  const { port, receivedChunks } = await mockServer((text, socket) =>
     socket.write('+OK\r\n'.repeat(text.match(/^\*/gm)!.length)),
   );
   const env = { ...envWithPorts(port), prefix: 'faultline_ab_' };
   const options = { commands: 'function' };
   await invokeAndWait(clientFor(system, env, options), { f: 'put', key: 'k1', value: '1' });
-  expect(received.join('')).toMatch(/name=faultline_ab_call\n.*register_function\('faultline_ab_call'/);
+  expect(receivedChunks.join('')).toMatch(/name=faultline_ab_call\n.*register_function\('faultline_ab_call'/);
   expect(await system.attach!.hooks!.cleanUp!(env, options)).toEqual([]);
-  expect(received.at(-1)).toMatch(/delete\r\n\$\d+\r\nfaultline_ab_call\r\n/);
+  expect(receivedChunks.at(-1)).toMatch(/delete\r\n\$\d+\r\nfaultline_ab_call\r\n/);
 });

@@ -18,7 +18,7 @@ import { transactionFor } from './transactions.ts';
 export const REDIS_PORT = 6379;
 const MAX_REDIRECTS = 4;
 /** Connection timeout in ms. */
-const CONNECT_TIMEOUT = 1000;
+const CONNECT_TIMEOUT_MS = 1000;
 
 /** Finds the master of a key. */
 export interface Route {
@@ -63,7 +63,7 @@ export class RedisAdapter implements Adapter {
     this.#setType = String(options['sets'] ?? 'set');
     this.#confirmation = confirmation;
     this.#connections = new Connections({
-      open: (node, onClose) => Resp.open(env.reach(node, REDIS_PORT), CONNECT_TIMEOUT, onClose),
+      open: (node, onClose) => Resp.open(env.reach(node, REDIS_PORT), CONNECT_TIMEOUT_MS, onClose),
       close: (connection) => connection.close(),
     });
   }
@@ -74,8 +74,8 @@ export class RedisAdapter implements Adapter {
     let importer: NodeId | undefined;
     for (let redirects = 0; ; redirects++) {
       attempt.node = importer ?? (await this.#nodeFor(key));
-      const connection = await this.#connections.use(attempt.node, attempt);
-      attempt.sending();
+      const connection = await this.#connections.acquire(attempt.node, attempt);
+      attempt.markSending();
       const reply = await send(batch, connection, importer !== undefined);
       if (!(reply instanceof ErrorReply))
         return this.#confirmWrite(invocation, outcome(reply), connection, attempt);
@@ -85,7 +85,7 @@ export class RedisAdapter implements Adapter {
       if (importer === undefined) this.#route.forget(key, reply.message);
       if ((importer === undefined && failure.error !== 'MOVED') || redirects === MAX_REDIRECTS)
         return failure;
-      attempt.redirected();
+      attempt.markRedirected();
     }
   }
 
@@ -148,6 +148,6 @@ async function send(batch: Batch, connection: Resp, isAsking: boolean): Promise<
     return reply;
   };
   const replies = await Promise.all(commands.map(ask));
-  const next = batch.next?.(replies);
+  const next = batch.nextBatch?.(replies);
   return next === undefined ? batch.extractReply(replies) : send(next, connection, isAsking);
 }

@@ -60,7 +60,7 @@ function watchedCas(key: string | number, expected: string | number, value: stri
       ['get', key],
     ],
     extractReply: firstReply,
-    next(replies) {
+    nextBatch(replies) {
       const error = replies.find((reply) => reply instanceof ErrorReply);
       if (error !== undefined) return ending(error);
       return replies[1] === expected ? inTransaction([['set', key, value]]) : ending(0);

@@ -16,7 +16,7 @@ import {
   MARKS,
   serverCommandLine,
   settingArguments,
-  whySpins,
+  busyLoopReason,
 } from './shared.ts';
 
 const NO_AOF_MESSAGE = 'with `save: true` the server has no log';
@@ -66,7 +66,7 @@ export const system: ProgramSystem = {
   marks: MARKS,
   isReusable: true,
   program: {
-    whySpins,
+    whySpins: busyLoopReason,
     needs: [REDIS_SERVER],
     ports: [REDIS_PORT],
     command: ({ address, data, options, version }) => ({

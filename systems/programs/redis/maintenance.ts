@@ -8,21 +8,21 @@ export function hasWaitAof(version: string | undefined): boolean {
 }
 
 /** Runs Lua statements for each key `k`, all in one atomic script. */
-const forEachKey = (about: string, statements: string): Action =>
-  commandAction(about, [
+const forEachKey = (description: string, statements: string): Action =>
+  commandAction(description, [
     'eval',
     `for _, k in ipairs(redis.call('keys', '*')) do ${statements} end return 'OK'`,
     '0',
   ]);
 
 /** Writes are not synced for a while, so only WAITAOF can tell which of them are durable. */
-function reconfigureAction(about: string, setting: string, values: readonly string[]): Action {
+function reconfigureAction(description: string, setting: string, values: readonly string[]): Action {
   return {
-    about: `${about}; needs the option \`waitaof\``,
+    about: `${description}; needs the option \`waitaof\``,
     async run(env, node, runOn) {
       if (!hasWaitAof(env.versionOf?.(node))) throw new ActionSkipped('this release has no WAITAOF');
       for (const value of values)
-        await commandAction(about, ['config', 'set', setting, value]).run(env, node, runOn);
+        await commandAction(description, ['config', 'set', setting, value]).run(env, node, runOn);
       return 'OK';
     },
   };

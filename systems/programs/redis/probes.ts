@@ -7,7 +7,7 @@ import { withTimeout } from '../wire/within.ts';
 import { REDIS_PORT } from './client.ts';
 
 /** Probe timeout in ms, generous for slow machines. */
-const TIMEOUT = 3000;
+const PROBE_TIMEOUT_MS = 3000;
 
 /** The pause before a command is sent again to a server that runs a slow script, in ms. */
 const BUSY_RETRY_DELAY_MS = 5;
@@ -28,10 +28,10 @@ async function sendProbe(
   words: readonly string[],
   port: number,
 ): Promise<RespValue | undefined> {
-  const connection = await Resp.open(env.reach(node, port), TIMEOUT);
+  const connection = await Resp.open(env.reach(node, port), PROBE_TIMEOUT_MS);
   try {
-    for (const deadline = env.now() + TIMEOUT; ; await sleep(BUSY_RETRY_DELAY_MS)) {
-      const reply = await withTimeout(TIMEOUT, connection.request(words));
+    for (const deadline = env.now() + PROBE_TIMEOUT_MS; ; await sleep(BUSY_RETRY_DELAY_MS)) {
+      const reply = await withTimeout(PROBE_TIMEOUT_MS, connection.request(words));
       const isBusy = reply instanceof ErrorReply && reply.message.startsWith('BUSY');
       if (!isBusy || env.now() > deadline) return reply;
     }

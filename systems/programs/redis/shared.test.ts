@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { whySpins } from './shared.ts';
+import { busyLoopReason } from './shared.ts';
 
 test.each([
   ['redis-server', '7.0.15', 'io-threads=2', true],
@@ -10,6 +10,6 @@ test.each([
 ])(
   '%s %s with the settings `%s` is recognized as busy-waiting in its I/O threads: %s',
   (executable, version, settings, spins) => {
-    expect(whySpins({ settings }, version, executable) !== undefined).toBe(spins);
+    expect(busyLoopReason({ settings }, version, executable) !== undefined).toBe(spins);
   },
 );

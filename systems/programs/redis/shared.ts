@@ -66,7 +66,7 @@ export function settingArguments(options: OptionValues): readonly string[] {
 }
 
 /** The I/O threads of Redis 8 wait for events. Those of earlier releases and of Valkey poll a counter. */
-export function whySpins(
+export function busyLoopReason(
   options: OptionValues,
   version: string | undefined,
   executable: string | undefined,
@@ -81,9 +81,9 @@ export function whySpins(
 }
 
 /** Returns an action that sends one command. */
-export function commandAction(about: string, words: readonly string[], port?: number): Action {
+export function commandAction(description: string, words: readonly string[], port?: number): Action {
   return {
-    about,
+    about: description,
     async run(env, node) {
       // Another action may close the connection, and a restarted server rejects commands while it loads its data.
       let reply = await sendCommand(env, node, words, port);
@@ -132,7 +132,9 @@ const LOGGED_MARKS = {
   promoted: ['a replica becomes a master', '(MASTER|PRIMARY) MODE enabled|Failover election won'],
 } as const;
 
-export const MARKS = Object.fromEntries(Object.entries(LOGGED_MARKS).map(([mark, [about]]) => [mark, about]));
+export const MARKS = Object.fromEntries(
+  Object.entries(LOGGED_MARKS).map(([mark, [description]]) => [mark, description]),
+);
 export const MARK_PATTERNS = Object.fromEntries(
   Object.entries(LOGGED_MARKS).map(([mark, [, pattern]]) => [mark, pattern]),
 );

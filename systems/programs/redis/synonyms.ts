@@ -140,7 +140,7 @@ export function synonymsOf(words: CommandWords): readonly Batch[] {
   const [command, key, ...rest] = words;
   const from = (table: SynonymTable): readonly Batch[] =>
     Object.hasOwn(table, command!) ? table[command!]!(key!, rest) : [];
-  const next = ([reply]: readonly RespValue[]): Batch | undefined =>
+  const nextBatch = ([reply]: readonly RespValue[]): Batch | undefined =>
     reply instanceof ErrorReply && UNSUPPORTED_ERROR.test(reply.message) ? singleCommand(words) : undefined;
-  return [...from(SYNONYMS), ...from(VERSION_SPECIFIC_SYNONYMS).map((batch) => ({ ...batch, next }))];
+  return [...from(SYNONYMS), ...from(VERSION_SPECIFIC_SYNONYMS).map((batch) => ({ ...batch, nextBatch }))];
 }

@@ -18,8 +18,8 @@ const NOT_FOUND = httpResponse(404, '');
 async function createSetReader(key: string, answer: (path: string) => string) {
   const { port } = await mockServer((text, socket) => socket.write(answer(text.split(' ')[1]!)));
   const client = clientFor(system, envWithPorts(port));
-  return (more: { readonly final?: true } = {}) =>
-    invokeAndWait(client, { f: 'read', key, object: 'set', ...more });
+  return (overrides: { readonly final?: true } = {}) =>
+    invokeAndWait(client, { f: 'read', key, object: 'set', ...overrides });
 }
 
 test.each([

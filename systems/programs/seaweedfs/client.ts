@@ -122,8 +122,8 @@ export class FilerAdapter implements Adapter {
       attempt.onAbort(() => aborts.forEach((abort) => abort()));
       const progress = {
         onAbort: (abort: () => void) => void aborts.push(abort),
-        connected() {},
-        sending() {},
+        markConnected() {},
+        markSending() {},
       };
       const fetchFile = async (path: string): Promise<void> => {
         const response = await this.#http.send(address, { method: 'GET', path }, progress);

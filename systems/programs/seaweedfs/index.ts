@@ -14,9 +14,9 @@ const VOLUME_PORT = 8080;
 /** Each server's gRPC port is its HTTP port plus this offset. */
 const GRPC_OFFSET = 10_000;
 /** Timeouts in ms, generous for slow machines. */
-const PROBE_TIMEOUT = 3000;
-const ACTION_TIMEOUT = 20_000;
-const FIRST_WRITE_TIMEOUT = 60_000;
+const PROBE_TIMEOUT_MS = 3000;
+const ACTION_TIMEOUT_MS = 20_000;
+const FIRST_WRITE_TIMEOUT_MS = 60_000;
 
 export const system: ProgramSystem = {
   name: 'seaweedfs',
@@ -137,7 +137,7 @@ async function fetchBody(
   node: NodeId,
   port: number,
   request: HttpRequest,
-  timeout = PROBE_TIMEOUT,
+  timeout = PROBE_TIMEOUT_MS,
 ): Promise<string> {
   const response = await sendOnce(env.reach(node, port), request, timeout);
   if (response.status >= 300) throw new Error(`${request.path} on ${node}: ${statusText(response)}`);
@@ -166,14 +166,14 @@ async function askMaster(env: ProgramEnv, node: NodeId, path: string): Promise<s
     masters.includes(node) ? node : masters[0]!,
     MASTER_PORT,
     { method: 'GET', path },
-    ACTION_TIMEOUT,
+    ACTION_TIMEOUT_MS,
   );
   return 'done';
 }
 
 /** A new leader creates no volumes for about 10 s, while it waits for the volume servers to register. */
 async function writeFirstFile(env: ProgramEnv): Promise<void> {
-  const deadline = env.now() + FIRST_WRITE_TIMEOUT;
+  const deadline = env.now() + FIRST_WRITE_TIMEOUT_MS;
   for (;;) {
     try {
       await askMaster(env, env.nodes[0]!, '/vol/grow?count=2');
@@ -182,7 +182,7 @@ async function writeFirstFile(env: ProgramEnv): Promise<void> {
         env.nodes[0]!,
         FILER_PORT,
         { method: 'PUT', path: '/ready', body: 'ready' },
-        ACTION_TIMEOUT,
+        ACTION_TIMEOUT_MS,
       );
       return;
     } catch (error) {

@@ -11,7 +11,7 @@ import { newClientName, storeOperation } from '../kit/store.ts';
 import type { Database } from './database.ts';
 import { withQueryTimeout } from './dialect.ts';
 import { statementFor } from './operations.ts';
-import { CONNECT_TIMEOUT, findServer, type Server } from './servers.ts';
+import { CONNECT_TIMEOUT_MS, findServer, type Server } from './servers.ts';
 import { tracingQuery, type RunQuery } from './trace.ts';
 import { TransactionAbandonedError, Transaction } from './transaction.ts';
 
@@ -32,7 +32,7 @@ export class SqlAdapter implements Adapter {
   readonly #database: Database;
   readonly #name = newClientName();
   readonly #sessions = new Connections<ServerChoice, Session>({
-    open: (target, onClose) => this.#open(target, onClose),
+    open: (target, onClose) => this.#openSession(target, onClose),
     close: ({ connection }) => connection.close(),
   });
 
@@ -43,9 +43,9 @@ export class SqlAdapter implements Adapter {
   }
 
   async invoke(invocation: Invocation, attempt: Attempt): Promise<Outcome> {
-    const { dialect, settings, prepared } = this.#database;
+    const { dialect, settings, preparedTransactions } = this.#database;
     const target = this.#targetOf(invocation, attempt);
-    const session = await this.#sessions.use(target, attempt);
+    const session = await this.#sessions.acquire(target, attempt);
     attempt.node = session.node;
     const send = tracingQuery(
       this.#env,
@@ -56,7 +56,9 @@ export class SqlAdapter implements Adapter {
     let isUnreplicated = false;
     const query: RunQuery = async (text, purpose, values) => {
       const answer = send(text, purpose, values);
-      const result = await (text.includes(prepared.prefix) ? prepared.trackAnswer(session, answer) : answer);
+      const result = await (text.includes(preparedTransactions.prefix)
+        ? preparedTransactions.trackAnswer(session, answer)
+        : answer);
       isUnreplicated ||= attempt.wasSent && result.isUnreplicated === true;
       return result;
     };
@@ -81,7 +83,7 @@ export class SqlAdapter implements Adapter {
   async #runOperation(invocation: Invocation, attempt: Attempt, query: RunQuery): Promise<Outcome> {
     const { dialect, catalogue } = this.#database;
     const statement = statementFor(catalogue.store, storeOperation(invocation, this.#name));
-    attempt.sending();
+    attempt.markSending();
     try {
       return statement.outcome(await query(statement.text, {}, statement.values));
     } catch (error) {
@@ -98,7 +100,7 @@ export class SqlAdapter implements Adapter {
   ): Promise<Outcome> {
     const database = this.#database;
     const { dialect, settings } = database;
-    const txn = database.prepared.begin();
+    const txn = database.preparedTransactions.begin();
     const transaction = new Transaction(
       {
         dialect,
@@ -110,7 +112,7 @@ export class SqlAdapter implements Adapter {
         locate: (key) => database.placeholdersForKey(key),
         random: () => this.#env.random('statement'),
         query,
-        beforeCommit: () => attempt.sending(),
+        beforeCommit: () => attempt.markSending(),
       },
       invocation,
     );
@@ -130,7 +132,7 @@ export class SqlAdapter implements Adapter {
       if (!isRolledBack && !attempt.isOver) this.#sessions.drop(target);
       return outcome;
     } finally {
-      database.prepared.end(txn);
+      database.preparedTransactions.end(txn);
     }
   }
 
@@ -141,7 +143,7 @@ export class SqlAdapter implements Adapter {
     return reads === 'any' && this.#env.random('reads') < 0.5 ? 'primary' : 'standby';
   }
 
-  async #open(target: ServerChoice, onClose: () => void): Promise<Session> {
+  async #openSession(target: ServerChoice, onClose: () => void): Promise<Session> {
     // Without a pause, a server that is starting would spend its time on rejecting connections.
     const server = await this.#findServer(target).catch((error: unknown) =>
       sleep(RECONNECT_DELAY_MS).then(() => Promise.reject(error)),
@@ -149,12 +151,12 @@ export class SqlAdapter implements Adapter {
     const { connection } = server;
     const setup = this.#database.sessionStatements(() => this.#env.random('setting'));
     const configure = async (): Promise<void> => {
-      if (target !== 'standby') await this.#database.prepared.rollBackAbandoned(connection);
+      if (target !== 'standby') await this.#database.preparedTransactions.rollBackAbandoned(connection);
       await this.#database.dialect.forbidRetries?.(connection);
       for (const text of setup) await connection.query(text);
     };
     try {
-      await withQueryTimeout(connection, CONNECT_TIMEOUT, configure());
+      await withQueryTimeout(connection, CONNECT_TIMEOUT_MS, configure());
     } catch (error) {
       connection.close();
       throw error;

@@ -89,8 +89,8 @@ export type PlaceholderValues = { readonly [placeholder: string]: string | numbe
 
 /** Leaves other braces alone, because SQL uses them for arrays and JSON. */
 export function fillPlaceholders(text: string, values: PlaceholderValues): string {
-  return text.replaceAll(/\{(\w+)\}/g, (whole, name: string) =>
-    Object.hasOwn(values, name) ? String(values[name]) : whole,
+  return text.replaceAll(/\{(\w+)\}/g, (match, name: string) =>
+    Object.hasOwn(values, name) ? String(values[name]) : match,
   );
 }
 

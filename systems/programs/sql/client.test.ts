@@ -72,7 +72,7 @@ test('an SQL write tries its alternative statements in turn, and recovers from a
   expect(completion.trace?.statements.map(({ text }) => text)).toEqual(sent);
 });
 
-test('a write that changes no row is rolled back', async () => {
+test('the SQL client rolls back a write that changes no row', async () => {
   const { sent, client } = start({}, () => ({ count: 0 }));
   expect(await invokeAndWait(client, APPEND)).toMatchObject({ type: 'fail', error: 'no row changed' });
   expect(sent.at(-1)).toBe('rollback');
@@ -112,8 +112,8 @@ test('a new connection rolls back abandoned prepared transactions, and no others
   const { sent, client, database } = start({ statements: 'two-phase' }, (text) =>
     text.includes('pg_prepared_xacts') ? { count: 3, rows } : undefined,
   );
-  database.prepared.end(database.prepared.begin());
-  database.prepared.begin();
+  database.preparedTransactions.end(database.preparedTransactions.begin());
+  database.preparedTransactions.begin();
   await invokeAndWait(client, APPEND);
   expect(sent.filter((text) => text.startsWith('rollback'))).toEqual([`rollback prepared 'faultline_1'`]);
 });

@@ -13,19 +13,19 @@ import {
 } from './catalogue.ts';
 import { withQueryTimeout, type Connection, type Dialect, type Result } from './dialect.ts';
 import { PreparedTransactions } from './prepared.ts';
-import { CONNECT_TIMEOUT, findServer } from './servers.ts';
+import { CONNECT_TIMEOUT_MS, findServer } from './servers.ts';
 import { SetUp } from './set-up.ts';
 import { selectForms, type Settings } from './settings.ts';
 
 /** Time allowed for creating the schema and for one action, ms. */
-const SLOW_TIMEOUT = 60_000;
+const SLOW_TIMEOUT_MS = 60_000;
 /** How often an action is tried if it loses a race for a lock. */
 const MAX_ATTEMPTS = 3;
 
 export class Database {
   readonly dialect: Dialect;
   readonly settings: Settings;
-  readonly prepared: PreparedTransactions;
+  readonly preparedTransactions: PreparedTransactions;
   /** The basic forms, or the plan's replacements for them. */
   readonly fallback: Forms;
   catalogue: Catalogue;
@@ -39,7 +39,7 @@ export class Database {
     this.settings = settings;
     this.catalogue = selectForms(dialect.catalogue, settings);
     this.fallback = selectForms(dialect.catalogue, { ...settings, statements: 'basic', subset: 0 }).forms;
-    this.prepared = new PreparedTransactions(dialect, () => this.catalogue);
+    this.preparedTransactions = new PreparedTransactions(dialect, () => this.catalogue);
   }
 
   connect(env: ProgramEnv, node: NodeId): Promise<Connection> {
@@ -47,7 +47,7 @@ export class Database {
     return this.dialect.connect(
       env.reach(node, login.port),
       loginFor(env, node, login),
-      CONNECT_TIMEOUT,
+      CONNECT_TIMEOUT_MS,
       isolation,
     );
   }
@@ -66,7 +66,7 @@ export class Database {
     env: ProgramEnv,
     node: NodeId,
     texts: readonly string[],
-    timeout = SLOW_TIMEOUT,
+    timeout = SLOW_TIMEOUT_MS,
   ): Promise<Result> {
     return queryOnNewConnection(this.dialect, env, node, this.settings.login, texts, timeout);
   }
@@ -77,23 +77,25 @@ export class Database {
     const node = await this.findWritableNode(env);
     if (env.prefix !== undefined) {
       await this.queryOnce(env, node, [`create schema ${env.prefix}`]);
-      this.prepared.prefix = env.prefix;
+      this.preparedTransactions.prefix = env.prefix;
     }
     const setUp = new SetUp(
       this.dialect,
       this.settings,
       this.catalogue,
-      this.prepared.prefix,
+      this.preparedTransactions.prefix,
       async (work) => {
         const connection = await this.connect(env, node);
-        return withQueryTimeout(connection, SLOW_TIMEOUT, work(connection)).finally(() => connection.close());
+        return withQueryTimeout(connection, SLOW_TIMEOUT_MS, work(connection)).finally(() =>
+          connection.close(),
+        );
       },
     );
-    const { forms, schema, unsupported } = await setUp.run();
+    const { forms, schema, unsupportedForms } = await setUp.run();
     this.catalogue = { ...this.catalogue, forms };
     this.schema = schema;
     // The output of the sandbox process goes to clients.log.
-    for (const line of unsupported) process.stderr.write(`left out the form ${line}\n`);
+    for (const line of unsupportedForms) process.stderr.write(`left out the form ${line}\n`);
   }
 
   /** Creates MySQL's database if it is missing, as `test` is in the official images. */
@@ -112,7 +114,7 @@ export class Database {
   /** Rolls back the run's prepared transactions. Returns a message for each node on which some may remain. */
   async cleanUp(env: ProgramEnv): Promise<readonly string[]> {
     const messages = await Promise.all(
-      env.nodes.map((node) => this.prepared.rollBackAll(node, () => this.connect(env, node))),
+      env.nodes.map((node) => this.preparedTransactions.rollBackAll(node, () => this.connect(env, node))),
     );
     return messages.filter((message) => message !== undefined);
   }

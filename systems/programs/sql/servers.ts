@@ -5,7 +5,7 @@ import { errorText } from '../kit/outcome.ts';
 import { withQueryTimeout, type Connection, type Dialect } from './dialect.ts';
 
 /** How long a server may take to greet a client, and again to answer its first statements, ms. */
-export const CONNECT_TIMEOUT = 3000;
+export const CONNECT_TIMEOUT_MS = 3000;
 /** How long a search waits for a preferred server after it has found another one, ms. */
 const GRACE_MS = 300;
 
@@ -26,7 +26,7 @@ export async function findServer(
   const connectAs = async (node: NodeId): Promise<Server> => {
     const connection = await connect(node);
     try {
-      const isStandby = await withQueryTimeout(connection, CONNECT_TIMEOUT, dialect.isStandby(connection));
+      const isStandby = await withQueryTimeout(connection, CONNECT_TIMEOUT_MS, dialect.isStandby(connection));
       const actual = isStandby ? 'standby' : 'primary';
       if (actual !== role) throw new Error(actual);
       return { node, connection };
@@ -45,13 +45,13 @@ export async function findServer(
     () => sleep(GRACE_MS, undefined),
     () => undefined,
   );
-  let found: Server | undefined;
+  let server: Server | undefined;
   for (const one of tries) {
-    found = await Promise.race([one, graceOver]);
-    if (found !== undefined) break;
+    server = await Promise.race([one, graceOver]);
+    if (server !== undefined) break;
   }
-  for (const one of tries) void one.then((other) => other !== found && other?.connection.close());
-  if (found !== undefined) return found;
+  for (const one of tries) void one.then((other) => other !== server && other?.connection.close());
+  if (server !== undefined) return server;
   const all = candidates.toSorted().map((node) => `${node}: ${reasons.get(node)}`);
   throw new Error(`no ${role} (${all.join(', ')})`);
 }

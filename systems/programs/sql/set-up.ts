@@ -25,7 +25,7 @@ export interface PreparedForms {
   /** The statements that created the schema. */
   readonly schema: readonly string[];
   /** For each form that was left out, its name and the server's error. */
-  readonly unsupported: readonly string[];
+  readonly unsupportedForms: readonly string[];
 }
 
 class FormRejectedError extends Error {}
@@ -71,7 +71,11 @@ export class SetUp {
       const isTried = group !== 'table' && group !== 'maintenance';
       supported[group] = isTried ? await this.#findSupportedForms(group) : forms[group];
     }
-    return { forms: supported as Forms, schema: [...this.#schema], unsupported: [...this.#unsupportedForms] };
+    return {
+      forms: supported as Forms,
+      schema: [...this.#schema],
+      unsupportedForms: [...this.#unsupportedForms],
+    };
   }
 
   async #createTables(connection: Connection, texts: readonly string[]): Promise<void> {
@@ -98,14 +102,14 @@ export class SetUp {
   /** Uses a new connection after each rejection, because the state of a session is then unknown. */
   async #findSupportedForms(group: FormGroup): Promise<readonly Form[]> {
     const left = [...this.#catalogue.forms[group]];
-    const supported: Form[] = [];
+    const supportedForms: Form[] = [];
     while (left.length > 0) {
       await this.#withConnection(async (connection) => {
-        for (; left.length > 0; supported.push(left.shift()!))
+        for (; left.length > 0; supportedForms.push(left.shift()!))
           await this.#tryForm(connection, group, left[0]!);
       }).catch((error: unknown) => this.#omitForm(left.shift()!, error));
     }
-    return supported;
+    return supportedForms;
   }
 
   async #tryForm(connection: Connection, group: FormGroup, form: Form): Promise<void> {
@@ -115,21 +119,21 @@ export class SetUp {
       txn: `${this.#prefix}trial_${++this.#trialCount}`,
     };
     await this.#createTables(connection, form.schema ?? []);
-    const own = form.send.map(textOf);
+    const formStatements = form.send.map(textOf);
     const texts =
       group === 'setting'
-        ? own
+        ? formStatements
         : group === 'begin'
-          ? [...own, 'rollback']
+          ? [...formStatements, 'rollback']
           : group === 'commit'
             ? [
                 ...(form.begin ??
                   (form.name === PLAN_FORM_NAME
                     ? this.#catalogue.forms.begin[0]!.send.map(textOf)
                     : ['begin'])),
-                ...own,
+                ...formStatements,
               ]
-            : ['begin', ...own, 'rollback'];
+            : ['begin', ...formStatements, 'rollback'];
     // The plan's own `begin` and `commit` may only work as a pair, so they are tried together.
     if (group === 'begin' && form.name === PLAN_FORM_NAME) return;
     for (const text of [...(form.session ?? []), ...texts]) {

@@ -78,8 +78,11 @@ export function selectForms(catalogue: Catalogue, settings: Settings): Catalogue
   const formsOf = (group: FormGroup): readonly Form[] => {
     if (group === 'table') return changes.schema === undefined ? chosenForms(catalogue, group, settings) : [];
     if (group === 'setting' || group === 'maintenance') return chosenForms(catalogue, group, settings);
-    const written = (given: PlanStatements): readonly Form[] => {
-      const forms = group === 'begin' || group === 'commit' ? given[group] && [given[group]] : given[group];
+    const written = (givenStatements: PlanStatements): readonly Form[] => {
+      const forms =
+        group === 'begin' || group === 'commit'
+          ? givenStatements[group] && [givenStatements[group]]
+          : givenStatements[group];
       return (forms ?? []).map((send) => ({ name: PLAN_FORM_NAME, send: [send].flat() }));
     };
     const shipped = chosenForms(catalogue, group, settings).filter(
@@ -99,18 +102,18 @@ export function selectForms(catalogue: Catalogue, settings: Settings): Catalogue
 function chosenForms({ forms }: Catalogue, group: FormGroup, settings: Settings): readonly Form[] {
   const { statements, subset, isolation, without = [] } = settings;
   const names = parseStatementNames(statements);
-  const named = forms[group].filter(({ name }) => names.includes(name));
-  const isAll = statements === 'all' || (group === 'maintenance' && named.length === 0);
-  const candidates = (isAll ? forms[group] : named).filter(
+  const namedForms = forms[group].filter(({ name }) => names.includes(name));
+  const isAll = statements === 'all' || (group === 'maintenance' && namedForms.length === 0);
+  const candidates = (isAll ? forms[group] : namedForms).filter(
     ({ name, from = isolation }) =>
       !without.includes(name) && ISOLATION_LEVELS.indexOf(isolation) >= ISOLATION_LEVELS.indexOf(from),
   );
   const basic = forms[group][0]!;
-  const kept = subset === 0 ? candidates : sampleSubset(candidates, `${subset} ${group}`);
+  const keptForms = subset === 0 ? candidates : sampleSubset(candidates, `${subset} ${group}`);
   // Keep the basic form if no form is left, or if every remaining `begin` or `commit` form is a special case.
   const needsBasic =
-    kept.length === 0 || (['begin', 'commit'].includes(group) && kept.every(hasRestrictions));
-  return needsBasic ? [basic, ...kept] : kept;
+    keptForms.length === 0 || (['begin', 'commit'].includes(group) && keptForms.every(hasRestrictions));
+  return needsBasic ? [basic, ...keptForms] : keptForms;
 }
 
 function hasRestrictions({ only, aborts, weight }: Form): boolean {

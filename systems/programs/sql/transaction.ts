@@ -55,7 +55,7 @@ export class Transaction {
   }
 
   async run(): Promise<Outcome> {
-    const { query, values, beforeCommit: committing } = this.#context;
+    const { query, values, beforeCommit } = this.#context;
     const forms = this.#steps.map((step) => this.#drawForm(groupOf(step)));
     const isSingle =
       forms.length === 1 && forms[0]!.send.length === 1 && typeof forms[0]!.send[0] === 'string';
@@ -65,7 +65,7 @@ export class Transaction {
     const begin = commit.begin ?? this.#drawForm('begin', traits).send.map(textOf);
     this.canRollBack = commit.begin === undefined || commit.begin.length === 0;
     for (const text of begin) await query(fillPlaceholders(text, values));
-    if (commit.send.length === 0) committing();
+    if (commit.send.length === 0) beforeCommit();
     const results: Json[] = [];
     for (const [at, step] of this.#steps.entries()) {
       await this.#pauseRandomly();
@@ -76,7 +76,7 @@ export class Transaction {
         }),
       );
     }
-    if (commit.aborts !== true) committing();
+    if (commit.aborts !== true) beforeCommit();
     for (const [at, statement] of commit.send.entries()) {
       // Pause between PREPARE and COMMIT, so that other sessions and faults can overlap a prepared transaction.
       if (at > 0) await this.#pauseRandomly();

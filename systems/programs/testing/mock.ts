@@ -7,7 +7,7 @@ import type { ProgramEnv } from '../../program.ts';
 export interface Mock {
   readonly port: number;
   /** The data received from clients, one string per chunk. */
-  readonly received: readonly string[];
+  readonly receivedChunks: readonly string[];
   /** Returns the number of connections accepted so far. */
   readonly connections: () => number;
 }
@@ -20,7 +20,7 @@ export async function mockServer(
   answer: (text: string, socket: Socket, before: number, piece: Buffer) => void,
   greeting?: Buffer,
 ): Promise<Mock> {
-  const received: string[] = [];
+  const receivedChunks: string[] = [];
   const sockets = new Set<Socket>();
   let connections = 0;
   const server = createServer((socket) => {
@@ -29,8 +29,8 @@ export async function mockServer(
     socket.on('error', () => undefined);
     if (greeting !== undefined) socket.write(greeting);
     socket.on('data', (piece) => {
-      received.push(piece.toString());
-      answer(piece.toString(), socket, received.length - 1, piece);
+      receivedChunks.push(piece.toString());
+      answer(piece.toString(), socket, receivedChunks.length - 1, piece);
     });
   });
   await listenOnFreePort(server);
@@ -38,7 +38,7 @@ export async function mockServer(
     for (const socket of sockets) socket.destroy();
     server.close();
   });
-  return { port: (server.address() as AddressInfo).port, received, connections: () => connections };
+  return { port: (server.address() as AddressInfo).port, receivedChunks, connections: () => connections };
 }
 
 function listenOnFreePort(server: Server): Promise<void> {
@@ -67,12 +67,12 @@ export function invokeAndWait(client: Client, invocation: Invocation, timeout = 
   return new Promise((resolve) => client.invoke(invocation, timeout, resolve));
 }
 
-/** Returns a client of the system, with default options unless `given` has others. It is closed after the test. */
-export function clientFor(system: SystemTraits, env: ProgramEnv, given: OptionValues = {}): Client {
+/** Returns a client of the system, with default options unless `givenValues` has others. It is closed after the test. */
+export function clientFor(system: SystemTraits, env: ProgramEnv, givenValues: OptionValues = {}): Client {
   const defaults = Object.entries(system.options).map(([name, option]) => [name, option.default]);
   const client = system.createClient(env, {
     bugs: [],
-    options: { ...Object.fromEntries(defaults), ...given },
+    options: { ...Object.fromEntries(defaults), ...givenValues },
   });
   onTestFinished(() => client.close());
   return client;

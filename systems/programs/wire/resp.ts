@@ -21,7 +21,7 @@ interface PendingReply {
 
 export class Resp {
   readonly #socket: Socket;
-  readonly #waiting: PendingReply[] = [];
+  readonly #pendingReplies: PendingReply[] = [];
   #receivedBytes: Buffer = Buffer.alloc(0);
 
   private constructor(socket: Socket, onClose: (() => void) | undefined) {
@@ -31,7 +31,7 @@ export class Resp {
     socket.on('error', (error) => (reason = error)); // `close` follows
     socket.on('close', () => {
       onClose?.();
-      for (const { reject } of this.#waiting.splice(0)) reject(reason);
+      for (const { reject } of this.#pendingReplies.splice(0)) reject(reason);
     });
   }
 
@@ -64,7 +64,7 @@ export class Resp {
   request(command: readonly (string | number)[]): Promise<RespValue> {
     if (this.#socket.destroyed) return Promise.reject(new Error('closed'));
     return new Promise((resolve, reject) => {
-      this.#waiting.push({ resolve, reject });
+      this.#pendingReplies.push({ resolve, reject });
       this.#socket.write(encodeCommand(command));
     });
   }
@@ -76,12 +76,12 @@ export class Resp {
   #read(piece: Buffer): void {
     this.#receivedBytes =
       this.#receivedBytes.length > 0 ? Buffer.concat([this.#receivedBytes, piece]) : piece;
-    while (this.#waiting.length > 0) {
+    while (this.#pendingReplies.length > 0) {
       const found = decodeReply(this.#receivedBytes, 0);
       if (found === undefined) return;
       if (found === 'garbage') return void this.#socket.destroy(new Error('the reply is not RESP'));
       this.#receivedBytes = this.#receivedBytes.subarray(found.end);
-      this.#waiting.shift()!.resolve(found.value);
+      this.#pendingReplies.shift()!.resolve(found.value);
     }
   }
 }

@@ -31,7 +31,7 @@ export interface FuzzOptions {
   readonly options?: OptionValues;
   readonly faultWeights?: Partial<FaultWeights>;
   /** Relative weight of each operation. */
-  readonly mix?: { readonly [f: string]: number };
+  readonly operationWeights?: { readonly [f: string]: number };
   readonly clients?: number;
   /** Isolates each new leader within this many ms and reconnects its predecessor (the paper's Figure 8). */
   readonly isolateLeaderWithinMs?: number;
@@ -83,7 +83,7 @@ class RaftFuzz extends Fuzz {
       {
         seed: options.seed,
         clients: options.clients ?? 4,
-        mix: options.mix ?? OPERATION_WEIGHTS,
+        operationWeights: options.operationWeights ?? OPERATION_WEIGHTS,
         faultWeights: { ...ALL_FAULTS, ...options.faultWeights },
         firstFaultDelayMs: 400,
         maxFaultIntervalMs: options.maxFaultIntervalMs ?? 300,
@@ -173,9 +173,9 @@ class RaftFuzz extends Fuzz {
     if (mark === 'voted' && this.#voterToCrash) {
       this.#voterToCrash = false;
       this.schedule(0, () => this.crash(node, 1));
-    } else if (mark === 'leader' && isolateLeaderWithinMs !== undefined && !this.stopped) {
+    } else if (mark === 'leader' && isolateLeaderWithinMs !== undefined && !this.isFaultPhaseOver) {
       this.schedule(this.random.next() * isolateLeaderWithinMs, () => {
-        if (this.stopped) return;
+        if (this.isFaultPhaseOver) return;
         this.cluster.healAll();
         this.isolateNodes([node]);
       });

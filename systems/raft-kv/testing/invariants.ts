@@ -12,11 +12,11 @@ export class Invariants {
   readonly violations: string[] = [];
   readonly #cluster: Cluster;
   /** Entries that any node has applied, serialized, by index. */
-  readonly #committed = new Map<number, { readonly term: number; readonly text: string }>();
+  readonly #committedEntries = new Map<number, { readonly term: number; readonly text: string }>();
   readonly #leaders = new Map<number, NodeId>();
   readonly #lastChecked = new Map<
     NodeId,
-    { readonly member: Member; applied: number; role: string; term: number }
+    { readonly member: Member; appliedIndex: number; role: string; term: number }
   >();
 
   constructor(cluster: Cluster) {
@@ -30,12 +30,12 @@ export class Invariants {
       if (member === undefined) continue;
       let seen = this.#lastChecked.get(id);
       if (seen?.member !== member) {
-        seen = { member, applied: member.log.start.index, role: 'follower', term: 0 };
+        seen = { member, appliedIndex: member.log.start.index, role: 'follower', term: 0 };
         this.#lastChecked.set(id, seen);
       }
-      if (member.appliedIndex > seen.applied) {
-        this.#stateMachineSafety(id, member, seen.applied);
-        seen.applied = member.appliedIndex;
+      if (member.appliedIndex > seen.appliedIndex) {
+        this.#stateMachineSafety(id, member, seen.appliedIndex);
+        seen.appliedIndex = member.appliedIndex;
       }
       if (member.role === 'leader' && (seen.role !== 'leader' || seen.term !== member.term))
         this.#checkNewLeader(id, member);
@@ -61,15 +61,15 @@ export class Invariants {
     }
   }
 
-  #stateMachineSafety(id: NodeId, { log, appliedIndex: applied }: Member, before: number): void {
-    for (let index = before + 1; index <= applied; index++) {
+  #stateMachineSafety(id: NodeId, { log, appliedIndex }: Member, before: number): void {
+    for (let index = before + 1; index <= appliedIndex; index++) {
       const entry = log.at(index);
       if (entry === undefined) continue;
       const text = textOf(entry);
-      const known = this.#committed.get(index);
-      if (known === undefined) this.#committed.set(index, { term: entry[0], text });
-      else if (known.text !== text)
-        this.#recordViolation('state machine safety', `${id} at ${index}: ${text}, not ${known.text}`);
+      const existing = this.#committedEntries.get(index);
+      if (existing === undefined) this.#committedEntries.set(index, { term: entry[0], text });
+      else if (existing.text !== text)
+        this.#recordViolation('state machine safety', `${id} at ${index}: ${text}, not ${existing.text}`);
     }
   }
 
@@ -78,7 +78,7 @@ export class Invariants {
     if (other !== undefined && other !== id)
       this.#recordViolation('election safety', `${other} and ${id} lead in ${term}`);
     this.#leaders.set(term, id);
-    for (const [index, entry] of this.#committed) {
+    for (const [index, entry] of this.#committedEntries) {
       if (entry.term < term && index > log.start.index && log.termAt(index) !== entry.term) {
         this.#recordViolation(
           'leader completeness',
@@ -106,8 +106,8 @@ export class Invariants {
     return node instanceof RaftNode ? node.member : undefined;
   }
 
-  #recordViolation(property: string, what: string): void {
-    this.violations.push(`${property} at ${this.#cluster.queue.now.toFixed(1)} ms: ${what}`);
+  #recordViolation(property: string, description: string): void {
+    this.violations.push(`${property} at ${this.#cluster.queue.now.toFixed(1)} ms: ${description}`);
   }
 }
 

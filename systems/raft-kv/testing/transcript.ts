@@ -76,8 +76,8 @@ export class Transcript extends TranscriptPlayer {
         cluster.isHoldingMessages = true;
         return;
       case 'held':
-        for (const { link, inFlightMessage: parcel } of cluster.heldMessages)
-          this.print(`${link.from}>${link.to} ${this.describeMessage(parcel.message.json)}`);
+        for (const { link, inFlightMessage } of cluster.heldMessages)
+          this.print(`${link.from}>${link.to} ${this.describeMessage(inFlightMessage.message.json)}`);
         return;
       case 'pass': {
         const at = cluster.heldMessages.findIndex(({ link: { from, to } }) => `${from}>${to}` === link);
@@ -115,7 +115,7 @@ export class Transcript extends TranscriptPlayer {
 
   protected override request(f: string, [node = '', ...words]: readonly string[]): void {
     if (!REQUEST_NAMES.includes(f)) throw new Error(`no command '${f}'`);
-    const asked = [f, node, ...words].join(' ');
+    const callText = [f, node, ...words].join(' ');
     const [key = '', ...values] = f === 'get' ? words : words.slice(1);
     const [session, seq] = (words[0] ?? '').split('/').map(Number);
     const operation: Json = f === 'cas' ? values : (values[0] ?? null);
@@ -127,7 +127,7 @@ export class Transcript extends TranscriptPlayer {
           ? { f, key }
           : { f, session: session!, seq: seq!, key, value: operation };
     this.cluster.request(node, body, Infinity, (reply) => {
-      if (reply !== undefined) this.print(`client: ${asked}: ${formatFields(reply).trim()}`);
+      if (reply !== undefined) this.print(`client: ${callText}: ${formatFields(reply).trim()}`);
     });
     this.#runUntilIdle();
   }
@@ -146,8 +146,8 @@ export class Transcript extends TranscriptPlayer {
     const member = this.#member(id);
     if (member === undefined)
       return `${id} is down${this.cluster.haltReason(id) === undefined ? '' : ', halted'}`;
-    const { role, term, leader, log, commit, appliedIndex: applied } = member;
-    return `${id} ${role} term ${term} leader ${leader ?? '-'} log ${log.start.index + 1}..${log.lastIndex} commit ${commit} applied ${applied}`;
+    const { role, term, leader, log, commit, appliedIndex } = member;
+    return `${id} ${role} term ${term} leader ${leader ?? '-'} log ${log.start.index + 1}..${log.lastIndex} commit ${commit} applied ${appliedIndex}`;
   }
 
   #logOf(id: NodeId): string {
@@ -186,11 +186,11 @@ function describeMessage(message: Message): string {
       return `ack term ${term} match ${message.match}${round}`;
     case 'nack': {
       const { prevIndex, conflictTerm, conflictIndex } = message;
-      const why =
+      const reason =
         conflictTerm === null
           ? `log ends before ${conflictIndex}`
           : `term ${conflictTerm} from ${conflictIndex}`;
-      return `nack term ${term} at ${prevIndex}: ${why}${round}`;
+      return `nack term ${term} at ${prevIndex}: ${reason}${round}`;
     }
     case 'snapshot':
       return `snapshot term ${term} to ${message.index}: ${message.data.length} of ${message.size} characters from ${message.offset}${round}`;

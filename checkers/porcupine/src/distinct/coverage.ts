@@ -14,9 +14,9 @@ export class Coverage {
     this.#minimums = new Int32Array(2 * this.#size);
   }
 
-  /** Adds `by` to the count of each point in [from, to). */
-  add(from: number, to: number, by: number): void {
-    if (from < to) this.#add(1, 0, this.#size, from, to, by);
+  /** Adds `delta` to the count of each point in [from, to). */
+  add(from: number, to: number, delta: number): void {
+    if (from < to) this.#add(1, 0, this.#size, from, to, delta);
   }
 
   /** Returns the first uncovered point at or after `from`, or the size of the tree if there is none. */
@@ -24,14 +24,14 @@ export class Coverage {
     return this.#firstFree(1, 0, this.#size, from);
   }
 
-  #add(node: number, low: number, high: number, from: number, to: number, by: number): void {
+  #add(node: number, low: number, high: number, from: number, to: number, delta: number): void {
     if (from <= low && high <= to) {
-      this.#rangeCounts[node] = this.#rangeCounts[node]! + by;
+      this.#rangeCounts[node] = this.#rangeCounts[node]! + delta;
       return;
     }
     const middle = (low + high) >> 1;
-    if (from < middle) this.#add(2 * node, low, middle, from, to, by);
-    if (middle < to) this.#add(2 * node + 1, middle, high, from, to, by);
+    if (from < middle) this.#add(2 * node, low, middle, from, to, delta);
+    if (middle < to) this.#add(2 * node + 1, middle, high, from, to, delta);
     this.#minimums[node] = Math.min(this.#minimumBelow(2 * node), this.#minimumBelow(2 * node + 1));
   }
 

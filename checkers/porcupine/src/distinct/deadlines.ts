@@ -25,23 +25,23 @@ export function deadlines({ elementSpans, emptyObservations }: ParsedHistory, bu
   const position = new Map(byEnd.map((one, i) => [one, i]));
   const below = new RangeMaxTree(byEnd.length);
   const byStart = [...removed].sort((a, b) => a.latestInsert - b.latestInsert);
-  const glimpses = [...emptyObservations].sort((a, b) => a.call - b.call);
-  const calls = Float64Array.from(glimpses, ({ call }) => call);
-  const earliest = new Float64Array(glimpses.length + 1).fill(Infinity);
-  for (let i = glimpses.length - 1; i >= 0; i--)
-    earliest[i] = Math.min(earliest[i + 1]!, glimpses[i]!.return);
+  const sortedObservations = [...emptyObservations].sort((a, b) => a.call - b.call);
+  const calls = Float64Array.from(sortedObservations, ({ call }) => call);
+  const earliest = new Float64Array(sortedObservations.length + 1).fill(Infinity);
+  for (let i = sortedObservations.length - 1; i >= 0; i--)
+    earliest[i] = Math.min(earliest[i + 1]!, sortedObservations[i]!.return);
   const left = elementSpans.filter(({ remove }) => !remove).sort((a, b) => a.insert.call - b.insert.call);
   let under = 0;
-  const found = left.map((stay) => {
+  const found = left.map((elementSpan) => {
     budget.tick();
-    const { call, return: end } = stay.insert;
+    const { call, return: end } = elementSpan.insert;
     for (; under < byStart.length && byStart[under]!.latestInsert < call; under++) {
       const lower = byStart[under]!;
       below.set(position.get(lower)!, -lower.latestRemove);
     }
-    const first = below.best(countUpTo(ends, end), byEnd.length);
+    const first = below.positionOfMax(countUpTo(ends, end), byEnd.length);
     const out = first < 0 ? Infinity : -below.get(first);
-    return { element: stay, time: Math.min(out, earliest[countUpTo(calls, end)]!) };
+    return { element: elementSpan, time: Math.min(out, earliest[countUpTo(calls, end)]!) };
   });
   return found.reverse().sort((a, b) => (a.time === b.time ? 0 : a.time - b.time));
 }

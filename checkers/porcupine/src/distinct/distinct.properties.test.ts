@@ -48,8 +48,8 @@ describe.each<Kind>(['fifo', 'lifo', 'bag', 'set'])('%s', (kind) => {
     const count = new VerdictCounts();
     for (let seed = SEED; seed < SEED + RUNS; seed++) {
       const history = draw(new Random(seed));
-      const wrong = whatIsWrong(model, history, count);
-      if (wrong !== undefined) expect.fail(`seed ${seed}: ${wrong}\n${JSON.stringify(history)}`);
+      const problem = findVerdictError(model, history, count);
+      if (problem !== undefined) expect.fail(`seed ${seed}: ${problem}\n${JSON.stringify(history)}`);
     }
     if (process.env['RUNS']) console.log(kind, { ...count });
     expect(count.undecided).toBeLessThan(kind === 'lifo' ? RUNS / 500 : 1);
@@ -71,7 +71,7 @@ describe.each<Kind>(['fifo', 'lifo', 'bag', 'set'])('%s', (kind) => {
           seed: random.int(2 ** 31),
           operations: 2 + random.int(7),
           clients: 1 + random.int(5),
-          unknown: random.int(3) / 4,
+          unknownOutcomeShare: random.int(3) / 4,
         };
         const history = simulateCollection({ ...options, kind, weights: WEIGHTS[kind] });
         return random.int(4) === 0 ? history : withChangedResult(withChangedResult(history, random), random);
@@ -83,7 +83,7 @@ describe.each<Kind>(['fifo', 'lifo', 'bag', 'set'])('%s', (kind) => {
  * Returns an error unless the verdict is right, a valid verdict has a verifiable linearization, and the suspects of an
  * invalid verdict are invalid on their own.
  */
-function whatIsWrong(
+function findVerdictError(
   model: CollectionModel,
   history: readonly CollectionOperation[],
   count: VerdictCounts,
@@ -94,8 +94,10 @@ function whatIsWrong(
   if ((answer.kind === 'valid') !== isLinearizable(model, history)) return `it is not ${answer.kind}`;
   if (answer.kind === 'valid') return verifyWitness(model, history, answer.witness);
   const { suspects } = answer;
-  const alone = suspects && history.filter(({ id }) => suspects.includes(id));
-  return alone && isLinearizable(model, alone) ? `it shows nothing: ${suspects.join()}` : undefined;
+  const suspectHistory = suspects && history.filter(({ id }) => suspects.includes(id));
+  return suspectHistory && isLinearizable(model, suspectHistory)
+    ? `it shows nothing: ${suspects.join()}`
+    : undefined;
 }
 
 /**
@@ -139,6 +141,6 @@ function anyAnswer({ id, output }: CollectionOperation, random: Random): Collect
   if (output?.found !== undefined) return { found: !output.found };
   const value = random.int(id + 2);
   if (output?.values === undefined) return { value: random.int(3) === 0 ? null : value };
-  const without = output.values.filter((one) => one !== value);
-  return { values: without.length < output.values.length ? without : [...without, value] };
+  const otherValues = output.values.filter((one) => one !== value);
+  return { values: otherValues.length < output.values.length ? otherValues : [...otherValues, value] };
 }

@@ -35,13 +35,13 @@ function decide(kind: Kind, drawing: string): AlgorithmResult {
 const VALID_CASES: readonly (readonly [name: string, kinds: readonly Kind[], drawing: string])[] = [
   ['nothing', ['fifo', 'lifo', 'bag', 'set'], ''],
   [
-    'an element comes out while it still goes in',
+    'an element is removed during its insertion',
     ['fifo', 'lifo', 'bag'],
     `insert 1       |-----|
      remove → 1      |--|`,
   ],
   [
-    'it goes in between the call and the return of its removal, which ends when the insertion is called',
+    'the removal of an element returns at the instant at which its insertion is called',
     ['fifo', 'lifo', 'bag'],
     `insert 1           |--|
      remove → 1      |--|`,
@@ -168,7 +168,7 @@ const INVALID_CASES: readonly (readonly [
      remove → 1         |-|`,
   ],
   [
-    'one overtakes another',
+    'a later element is removed before an earlier one',
     ['fifo'],
     [1, 2, 3, 4],
     `insert 3         |------------|
@@ -178,7 +178,7 @@ const INVALID_CASES: readonly (readonly [
      remove → 1                 |-|`,
   ],
   [
-    'one comes out, and what went in before it is lost',
+    'an element is removed, and an earlier one is lost',
     ['fifo'],
     [0, 1, 2],
     `insert 1       |-|
@@ -186,7 +186,7 @@ const INVALID_CASES: readonly (readonly [
      remove → 2             |-|`,
   ],
   [
-    'the same, and what may have removed the lost one was called too late',
+    'an earlier element is lost, and the removal of unknown outcome is called too late',
     ['fifo'],
     [0, 1, 2],
     `insert 1       |-|
@@ -205,7 +205,7 @@ const INVALID_CASES: readonly (readonly [
      remove → ?           |----------`,
   ],
   [
-    'what is below comes out while something is certainly above',
+    'an element is popped while another is certainly above it',
     ['lifo'],
     [1, 2, 3, 4],
     `insert 3         |------------|
@@ -226,7 +226,7 @@ const INVALID_CASES: readonly (readonly [
      insert 3                 |---------|`,
   ],
   [
-    'two reads saw sets of which none is a part of the other',
+    'two reads return sets of which neither contains the other',
     ['set'],
     [2, 3],
     `insert 1       |-------------|
@@ -236,7 +236,7 @@ const INVALID_CASES: readonly (readonly [
   ],
   ['a read saw what was never inserted', ['set'], [0], `whole → 1         |-|`],
   [
-    'a read saw less than one that had returned when it was called',
+    'a read returns fewer elements than an earlier read',
     ['set'],
     [1, 2],
     `insert 1       |-------------|
@@ -304,13 +304,13 @@ const casesPerKind = <Rest extends readonly unknown[]>(
     kinds.map((kind): [Kind, string, ...Rest] => [kind, name, ...rest]),
   );
 
-describe('valid', () => {
+describe('valid collection histories', () => {
   test.each(casesPerKind(VALID_CASES))('a %s history is valid: %s', (kind, _, drawing) => {
     expect(decide(kind, drawing).kind).toBe('valid');
   });
 });
 
-describe('invalid, and the operations that show it', () => {
+describe('invalid collection histories and their responsible operations', () => {
   test.each(casesPerKind(INVALID_CASES))(
     'a %s history is invalid, and the responsible operations are named: %s',
     (kind, _, suspects, drawing) => {
@@ -321,7 +321,7 @@ describe('invalid, and the operations that show it', () => {
   );
 });
 
-describe('undecided', () => {
+describe('collection histories that the algorithm cannot decide', () => {
   test.each(casesPerKind(UNDECIDED_CASES))(
     'the algorithm for distinct elements does not decide a %s history: %s',
     (kind, _, drawing) => {

@@ -12,23 +12,23 @@ import { stack } from './stack.ts';
 
 export function distinct<S, I, O>(
   model: Model<S, I, O>,
-  given: PartitionOperations<I, O>,
+  givenOperations: PartitionOperations<I, O>,
   budget: Budget,
 ): Algorithm {
   return {
-    run: () => decideCollection(model, given, budget),
+    run: () => decideCollection(model, givenOperations, budget),
     // This algorithm does not process the history in time order, so it has no progress to report.
-    progress: () => ({ explained: 0, longest: [] }),
+    progress: () => ({ explainedCount: 0, longestLinearization: [] }),
   };
 }
 
 function decideCollection<S, I, O>(
   { name, collection }: Model<S, I, O>,
-  given: PartitionOperations<I, O>,
+  givenOperations: PartitionOperations<I, O>,
   budget: Budget,
 ): AlgorithmResult {
   if (!collection) return { kind: 'undecided', why: `${name} is not a collection` };
-  const { operations } = given;
+  const { operations } = givenOperations;
   if (collection.kind === 'set') return growOnly(collection, operations, budget);
 
   const reading = parseHistory(collection, operations, budget);

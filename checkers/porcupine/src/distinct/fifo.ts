@@ -29,7 +29,7 @@ export function findFifoOrder(lifetimes: readonly Lifetime[], budget: Budget): F
   const inserts = new CandidateTracker(insertFrom, insertBy);
   const removes = new CandidateTracker(removeFrom, removeBy);
   const readiness = new Uint8Array(lifetimes.length);
-  const gone = new Uint8Array(lifetimes.length);
+  const isRemoved = new Uint8Array(lifetimes.length);
   const ready: number[] = [];
   const admit = (element: number): void => {
     if (++readiness[element]! === 2) ready.push(element);
@@ -37,14 +37,14 @@ export function findFifoOrder(lifetimes: readonly Lifetime[], budget: Budget): F
   const order: Lifetime[] = [];
   while (order.length < lifetimes.length) {
     budget.tick();
-    inserts.admitCandidates(gone, admit);
-    removes.admitCandidates(gone, admit);
+    inserts.admitCandidates(isRemoved, admit);
+    removes.admitCandidates(isRemoved, admit);
     const next = ready.pop();
     if (next === undefined) {
-      const [first, second] = [inserts.first(gone), removes.first(gone)];
+      const [first, second] = [inserts.earliestRemaining(isRemoved), removes.earliestRemaining(isRemoved)];
       return { kind: 'overtaken', first: lifetimes[first]!, second: lifetimes[second]! };
     }
-    gone[next] = 1;
+    isRemoved[next] = 1;
     order.push(lifetimes[next]!);
   }
   return { kind: 'order', order };
@@ -66,8 +66,8 @@ class CandidateTracker {
     this.#byDeadline = sortedIndices(by);
   }
 
-  admitCandidates(gone: Uint8Array, admit: (element: number) => void): void {
-    const end = this.#deadlines[this.first(gone)]!;
+  admitCandidates(isRemoved: Uint8Array, admit: (element: number) => void): void {
+    const end = this.#deadlines[this.earliestRemaining(isRemoved)]!;
     for (; this.#admittedCount < this.#byStartTime.length; this.#admittedCount++) {
       const next = this.#byStartTime[this.#admittedCount]!;
       if (this.#startTimes[next]! > end) return;
@@ -76,8 +76,8 @@ class CandidateTracker {
   }
 
   /** Returns the remaining element with the earliest deadline. */
-  first(gone: Uint8Array): number {
-    while (gone[this.#byDeadline[this.#removedCount]!]) this.#removedCount++;
+  earliestRemaining(isRemoved: Uint8Array): number {
+    while (isRemoved[this.#byDeadline[this.#removedCount]!]) this.#removedCount++;
     return this.#byDeadline[this.#removedCount]!;
   }
 }

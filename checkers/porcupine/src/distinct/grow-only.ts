@@ -26,97 +26,108 @@ export function growOnly<I, O>(
   operations: readonly Operation<I, O>[],
   budget: Budget,
 ): AlgorithmResult {
-  const stories = new Map<ElementKey, ElementOperations>();
-  const looks: { readonly element: ElementKey; readonly isThere: boolean; readonly span: Span }[] = [];
+  const operationsByElement = new Map<ElementKey, ElementOperations>();
+  const looks: { readonly element: ElementKey; readonly isPresent: boolean; readonly span: Span }[] = [];
   const reads: SetRead[] = [];
   const loose: LinearizationPoint[] = [];
   for (const span of operations) {
     budget.tick();
     const event = collection.event(span.input, span.output);
-    const known = span.return !== Infinity;
+    const isOutcomeKnown = span.return !== Infinity;
     switch (event?.kind) {
       case 'insert':
-        if (stories.has(event.element)) return undecided(`${event.element} is inserted more than once`);
-        stories.set(event.element, { insert: span, found: [], missed: [] });
+        if (operationsByElement.has(event.element))
+          return undecided(`${event.element} is inserted more than once`);
+        operationsByElement.set(event.element, { insert: span, found: [], missed: [] });
         break;
       case 'present':
       case 'absent':
-        if (known) looks.push({ element: event.element, isThere: event.kind === 'present', span });
+        if (isOutcomeKnown) looks.push({ element: event.element, isPresent: event.kind === 'present', span });
         break;
       case 'whole':
-        if (known) reads.push({ step: stepOf(span), elements: event.elements });
+        if (isOutcomeKnown) reads.push({ step: stepOf(span), elements: event.elements });
         break;
       case 'noop':
-        if (known) loose.push({ id: span.id, at: span.call });
+        if (isOutcomeKnown) loose.push({ id: span.id, at: span.call });
         break;
       default:
         return undecided(`operation ${span.id} does not apply to a grow-only set`);
     }
   }
-  for (const { element, isThere, span } of looks) {
-    const story = stories.get(element);
-    if (isThere && !story) return { kind: 'invalid', suspects: [span.id] };
-    if (isThere) story!.found.push(span);
-    else story?.missed.push(span);
-    if (!isThere) loose.push({ id: span.id, at: span.call });
+  for (const { element, isPresent, span } of looks) {
+    const elementOperations = operationsByElement.get(element);
+    if (isPresent && !elementOperations) return { kind: 'invalid', suspects: [span.id] };
+    if (isPresent) elementOperations!.found.push(span);
+    else elementOperations?.missed.push(span);
+    if (!isPresent) loose.push({ id: span.id, at: span.call });
   }
-  return decideGrowOnly(stories, reads, loose, budget);
+  return decideGrowOnly(operationsByElement, reads, loose, budget);
 }
 
 function decideGrowOnly(
-  stories: ReadonlyMap<ElementKey, ElementOperations>,
+  operationsByElement: ReadonlyMap<ElementKey, ElementOperations>,
   reads: readonly SetRead[],
   loose: readonly LinearizationPoint[],
   budget: Budget,
 ): AlgorithmResult {
-  const inserts = new Map([...stories].map(([element, story]) => [element, insertionStep(story)]));
-  const seen = new Map([...stories.values()].map((story) => [story.insert.id, story]));
+  const inserts = new Map(
+    [...operationsByElement].map(([element, elementOperations]) => [
+      element,
+      insertionStep(elementOperations),
+    ]),
+  );
+  const seen = new Map(
+    [...operationsByElement.values()].map((elementOperations) => [
+      elementOperations.insert.id,
+      elementOperations,
+    ]),
+  );
   const layered = assignLayers(inserts, reads, budget);
   if (layered.kind !== 'layers') return layered;
-  const placed: LinearizationPoint[] = [];
-  const found: LinearizationPoint[] = [];
+  const placedPoints: LinearizationPoint[] = [];
+  const linearizationPoints: LinearizationPoint[] = [];
   let latest = { step: stepOf({ id: -1, call: -Infinity, return: Infinity }), layer: 0 };
   for (const next of layered.steps) {
-    if (next.step.earliest >= latest.step.earliest) latest = next;
-    const at = latest.step.earliest;
-    if (next.step.latest < at) {
-      const between = layered.readBetween(latest.layer, next.layer);
+    if (next.step.earliestTime >= latest.step.earliestTime) latest = next;
+    const at = latest.step.earliestTime;
+    if (next.step.latestTime < at) {
+      const interveningRead = layered.readBetween(latest.layer, next.layer);
       const suspects = [
         ...latest.step.evidenceIds,
         ...next.step.evidenceIds,
-        ...(between ? [between.id] : []),
+        ...(interveningRead ? [interveningRead.id] : []),
       ];
       return { kind: 'invalid', suspects: [...new Set(suspects)] };
     }
-    placed.push({ id: next.step.id, at });
+    placedPoints.push({ id: next.step.id, at });
     for (const { id, call } of seen.get(next.step.id)?.found ?? [])
-      found.push({ id, at: Math.max(call, at) });
+      linearizationPoints.push({ id, at: Math.max(call, at) });
   }
   // At equal times, tests that missed an element come first and tests that found it come last.
-  const moments = [...loose, ...placed, ...found].sort((a, b) => a.at - b.at);
+  const moments = [...loose, ...placedPoints, ...linearizationPoints].sort((a, b) => a.at - b.at);
   return { kind: 'valid', witness: moments.map(({ id }) => id) };
 }
 
 function stepOf({ id, call, return: returned }: Span): SetStep {
-  return { id, earliest: call, latest: returned, evidenceIds: [id] };
+  return { id, earliestTime: call, latestTime: returned, evidenceIds: [id] };
 }
 
 function insertionStep({ insert, found, missed }: ElementOperations): SetStep {
   let { call: from, return: by } = insert;
-  const because = new Set([insert.id]);
+  const evidenceIds = new Set([insert.id]);
   const last = missed.reduce<Span | undefined>((a, b) => (a && a.call >= b.call ? a : b), undefined);
   const first = found.reduce<Span | undefined>((a, b) => (a && a.return <= b.return ? a : b), undefined);
   if (last && last.call > from) {
     from = last.call;
-    because.add(last.id);
+    evidenceIds.add(last.id);
   }
   if (first && first.return < by) {
     by = first.return;
-    because.add(first.id);
+    evidenceIds.add(first.id);
   }
-  return { id: insert.id, earliest: from, latest: by, evidenceIds: [...because] };
+  return { id: insert.id, earliestTime: from, latestTime: by, evidenceIds: [...evidenceIds] };
 }
 
-function undecided(why: string): AlgorithmResult {
-  return { kind: 'undecided', why };
+function undecided(reason: string): AlgorithmResult {
+  return { kind: 'undecided', why: reason };
 }

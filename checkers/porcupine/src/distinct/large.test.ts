@@ -22,19 +22,19 @@ const LONG_TIMEOUT = { timeout: 300_000 };
 const CASES: readonly (readonly [
   kind: Kind,
   name: string,
-  options: Pick<CollectionSimulation, 'weights' | 'unknown'>,
+  options: Pick<CollectionSimulation, 'weights' | 'unknownOutcomeShare'>,
 ])[] = [
-  ['fifo', 'often empty', { weights: OFTEN_EMPTY_WEIGHTS, unknown: 0.02 }],
-  ['fifo', 'rarely empty', { weights: RARELY_EMPTY_WEIGHTS, unknown: 0.02 }],
-  ['lifo', 'often empty', { weights: OFTEN_EMPTY_WEIGHTS, unknown: 0.02 }],
-  ['lifo', 'rarely empty', { weights: RARELY_EMPTY_WEIGHTS, unknown: 0.02 }],
-  ['bag', 'often empty', { weights: OFTEN_EMPTY_WEIGHTS, unknown: 0.02 }],
-  ['set', 'read now and then', { weights: { insert: 200, remove: 0, whole: 1 }, unknown: 0.02 }],
+  ['fifo', 'often empty', { weights: OFTEN_EMPTY_WEIGHTS, unknownOutcomeShare: 0.02 }],
+  ['fifo', 'rarely empty', { weights: RARELY_EMPTY_WEIGHTS, unknownOutcomeShare: 0.02 }],
+  ['lifo', 'often empty', { weights: OFTEN_EMPTY_WEIGHTS, unknownOutcomeShare: 0.02 }],
+  ['lifo', 'rarely empty', { weights: RARELY_EMPTY_WEIGHTS, unknownOutcomeShare: 0.02 }],
+  ['bag', 'often empty', { weights: OFTEN_EMPTY_WEIGHTS, unknownOutcomeShare: 0.02 }],
+  ['set', 'read now and then', { weights: { insert: 200, remove: 0, whole: 1 }, unknownOutcomeShare: 0.02 }],
 ];
 
 const simulateHistory = (
   kind: Kind,
-  options: Pick<CollectionSimulation, 'weights' | 'unknown'>,
+  options: Pick<CollectionSimulation, 'weights' | 'unknownOutcomeShare'>,
   seed: number,
 ) => simulateCollection({ ...options, seed, kind, operations: 5000, clients: 20 });
 

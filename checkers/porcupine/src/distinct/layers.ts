@@ -4,13 +4,13 @@ import type { Budget } from '../budget.ts';
 import type { ElementKey } from '../model.ts';
 
 /**
- * An operation on the set. The operation must take effect between `earliest` and `latest`; `evidenceIds` lists the ids
+ * An operation on the set. The operation must take effect between `earliestTime` and `latestTime`; `evidenceIds` lists the ids
  * of the operations that set those bounds.
  */
 export interface SetStep {
   readonly id: number;
-  readonly earliest: number;
-  readonly latest: number;
+  readonly earliestTime: number;
+  readonly latestTime: number;
   readonly evidenceIds: readonly number[];
 }
 
@@ -70,8 +70,8 @@ export function assignLayers(
   }
   let number = 0;
   for (const step of inserts.values())
-    if (layerOf[number++] === 0 && step.latest < Infinity) steps.push({ step, layer: layer + 2 });
-  steps.sort((a, b) => a.layer - b.layer || a.step.earliest - b.step.earliest);
+    if (layerOf[number++] === 0 && step.latestTime < Infinity) steps.push({ step, layer: layer + 2 });
+  steps.sort((a, b) => a.layer - b.layer || a.step.earliestTime - b.step.earliestTime);
   const readBetween = (earlier: number, later: number): SetStep | undefined => {
     if (earlier % 2 !== 0 || later % 2 !== 0) return undefined;
     return steps.find((other) => other.layer === later - 1 && other.layer > earlier)?.step;

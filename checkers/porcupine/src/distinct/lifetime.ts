@@ -43,6 +43,10 @@ export function lifetime({ insert, remove }: ElementSpan): Lifetime {
 export function assignLifetimes(stays: readonly ElementSpan[], takes: readonly Span[]): Lifetime[] {
   const left = stays.filter(({ remove }) => !remove).sort((a, b) => a.insert.return - b.insert.return);
   const called = [...takes].sort((a, b) => a.call - b.call);
-  const taken = new Map(left.map((stay, i) => [stay, called[i]]));
-  return stays.map((stay) => lifetime(stay.remove ? stay : { ...stay, remove: taken.get(stay) }));
+  const assignedRemovals = new Map(left.map((elementSpan, i) => [elementSpan, called[i]]));
+  return stays.map((elementSpan) =>
+    lifetime(
+      elementSpan.remove ? elementSpan : { ...elementSpan, remove: assignedRemovals.get(elementSpan) },
+    ),
+  );
 }

@@ -27,7 +27,7 @@ export interface StackEvent {
 export type NestingResult =
   | { readonly kind: 'moves'; readonly moves: readonly StackEvent[] }
   /** No element of `stretch` can be at the bottom for the whole stretch. */
-  | { readonly kind: 'bottomless'; readonly stretch: readonly Lifetime[] };
+  | { readonly kind: 'bottomless'; readonly lifetimes: readonly Lifetime[] };
 
 /** Nests the elements. Each of `lifetimes` must be certainly present at some time. */
 export function nestLifetimes(lifetimes: readonly Lifetime[], budget: Budget): NestingResult {
@@ -83,7 +83,7 @@ class NonEmptyIntervals {
       if ('lifetime' in task) this.#stackEvents.push(task);
       else if (!this.#chooseBottom(task.from, task.end)) {
         const stretch = this.#lifetimes.slice(task.from, task.end);
-        return { kind: 'bottomless', stretch: stretch.filter((_, i) => this.#isUnplaced(task.from + i)) };
+        return { kind: 'bottomless', lifetimes: stretch.filter((_, i) => this.#isUnplaced(task.from + i)) };
       }
     }
     return { kind: 'moves', moves: this.#stackEvents };
@@ -96,12 +96,16 @@ class NonEmptyIntervals {
   #chooseBottom(from: number, end: number): boolean {
     const begins = this.#lifetimes[from]!.latestInsert;
     const ends = this.#times[this.#coverage.firstFree(this.#pointOf(begins) + 1)]!;
-    for (let i = this.#byEarliestPush.best(from, end); i >= 0; i = this.#byEarliestPush.best(from, end)) {
+    for (
+      let i = this.#byEarliestPush.positionOfMax(from, end);
+      i >= 0;
+      i = this.#byEarliestPush.positionOfMax(from, end)
+    ) {
       if (-this.#byEarliestPush.get(i) > begins) break;
       this.#byEarliestPush.set(i, -Infinity);
       this.#byLatestPop.set(i, this.#lifetimes[i]!.latestRemove);
     }
-    const bottom = this.#byLatestPop.best(from, end);
+    const bottom = this.#byLatestPop.positionOfMax(from, end);
     if (bottom < 0 || this.#byLatestPop.get(bottom) < ends) return false;
     const lifetime = this.#lifetimes[bottom]!;
     this.#byLatestPop.set(bottom, -Infinity);
@@ -129,8 +133,8 @@ class NonEmptyIntervals {
     for (const stretch of stretches.reverse()) this.#tasks.push(stretch);
   }
 
-  #addCoverage({ latestInsert: insertBy, earliestRemove: removeFrom }: Lifetime, by: number): void {
-    this.#coverage.add(this.#pointOf(insertBy) + 1, this.#pointOf(removeFrom), by);
+  #addCoverage({ latestInsert: insertBy, earliestRemove: removeFrom }: Lifetime, delta: number): void {
+    this.#coverage.add(this.#pointOf(insertBy) + 1, this.#pointOf(removeFrom), delta);
   }
 
   #pointOf(time: number): number {

@@ -45,13 +45,14 @@ export class OccupiedIntervals {
 export function findCoveringChain(lifetimes: readonly Lifetime[], time: number, end: number): Lifetime[] {
   const byStart = [...lifetimes].sort((a, b) => a.latestInsert - b.latestInsert);
   const cover: Lifetime[] = [];
-  let longest: Lifetime | undefined;
+  let longestLifetime: Lifetime | undefined;
   let next = 0;
-  for (let at = time; at <= end; at = longest.earliestRemove) {
+  for (let at = time; at <= end; at = longestLifetime.earliestRemove) {
     for (; next < byStart.length && byStart[next]!.latestInsert < at; next++)
-      if (!longest || byStart[next]!.earliestRemove > longest.earliestRemove) longest = byStart[next];
-    if (!longest || longest.earliestRemove <= at) break;
-    cover.push(longest);
+      if (!longestLifetime || byStart[next]!.earliestRemove > longestLifetime.earliestRemove)
+        longestLifetime = byStart[next];
+    if (!longestLifetime || longestLifetime.earliestRemove <= at) break;
+    cover.push(longestLifetime);
   }
   return cover;
 }

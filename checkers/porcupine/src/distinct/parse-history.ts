@@ -52,14 +52,14 @@ export function parseHistory<I, O>(
   for (const operation of operations) {
     budget.tick();
     const event = collection.event(operation.input, operation.output);
-    const known = operation.return !== Infinity;
+    const isOutcomeKnown = operation.return !== Infinity;
     switch (event?.kind) {
       case 'insert':
         if (inserts.has(event.element)) return undecidedResult(`${event.element} is inserted more than once`);
         inserts.set(event.element, operation);
         break;
       case 'remove': {
-        if (!known)
+        if (!isOutcomeKnown)
           return undecidedResult(`operation ${operation.id} may or may not have removed its element`);
         const other = removes.get(event.element);
         if (other) twice ??= [other, operation];
@@ -67,14 +67,15 @@ export function parseHistory<I, O>(
         break;
       }
       case 'take':
-        if (known) return undecidedResult(`operation ${operation.id} returned, but its result is unknown`);
+        if (isOutcomeKnown)
+          return undecidedResult(`operation ${operation.id} returned, but its result is unknown`);
         takes.push(operation);
         break;
       case 'empty':
-        if (known) empties.push(operation);
+        if (isOutcomeKnown) empties.push(operation);
         break;
       case 'noop':
-        if (known) others.push(operation);
+        if (isOutcomeKnown) others.push(operation);
         break;
       default:
         return undecidedResult(
@@ -100,8 +101,8 @@ export function parseHistory<I, O>(
   };
 }
 
-function undecidedResult(why: string): ParseFailure {
-  return { kind: 'undecided', why };
+function undecidedResult(reason: string): ParseFailure {
+  return { kind: 'undecided', why: reason };
 }
 
 function invalidResult(suspects: readonly Span[]): ParseFailure {

@@ -24,34 +24,37 @@ import { findCoveringChain, OccupiedIntervals } from './occupied.ts';
 import type { ParsedHistory, Span } from './parse-history.ts';
 import { sequence, type EmptyObservation } from './sequence.ts';
 
-export function queue(reading: ParsedHistory, budget: Budget): AlgorithmResult {
-  const passed = findFifoOrder(assignLifetimes(reading.elementSpans, reading.unknownRemovals), budget);
-  if (passed.kind === 'order') return placeEmptyObservations(passed.order, reading, true);
-  return invalidResult(reading, [passed.first, passed.second]);
+export function queue(parsedHistory: ParsedHistory, budget: Budget): AlgorithmResult {
+  const passed = findFifoOrder(
+    assignLifetimes(parsedHistory.elementSpans, parsedHistory.unknownRemovals),
+    budget,
+  );
+  if (passed.kind === 'order') return placeEmptyObservations(passed.order, parsedHistory, true);
+  return invalidResult(parsedHistory, [passed.first, passed.second]);
 }
 
-export function decideBag(reading: ParsedHistory): AlgorithmResult {
+export function decideBag(parsedHistory: ParsedHistory): AlgorithmResult {
   return placeEmptyObservations(
-    assignLifetimes(reading.elementSpans, reading.unknownRemovals),
-    reading,
+    assignLifetimes(parsedHistory.elementSpans, parsedHistory.unknownRemovals),
+    parsedHistory,
     false,
   );
 }
 
 function placeEmptyObservations(
   order: readonly Lifetime[],
-  reading: ParsedHistory,
+  parsedHistory: ParsedHistory,
   isQueue: boolean,
 ): AlgorithmResult {
-  const occupied = new OccupiedIntervals(order);
-  const glimpses: EmptyObservation[] = [];
-  for (const empty of reading.emptyObservations) {
-    const at = occupied.nextFreeTime(empty.call);
-    if (at > empty.return)
-      return invalidResult(reading, findCoveringChain(order, empty.call, empty.return), empty);
-    glimpses.push({ empty, at });
+  const occupiedIntervals = new OccupiedIntervals(order);
+  const emptyObservations: EmptyObservation[] = [];
+  for (const span of parsedHistory.emptyObservations) {
+    const at = occupiedIntervals.nextFreeTime(span.call);
+    if (at > span.return)
+      return invalidResult(parsedHistory, findCoveringChain(order, span.call, span.return), span);
+    emptyObservations.push({ span, at });
   }
-  return { kind: 'valid', witness: sequence(order, glimpses, reading.noOps, isQueue) };
+  return { kind: 'valid', witness: sequence(order, emptyObservations, parsedHistory.noOps, isQueue) };
 }
 
 /**
@@ -62,12 +65,12 @@ function placeEmptyObservations(
 function invalidResult(
   { elementSpans, unknownRemovals }: ParsedHistory,
   lifetimes: readonly Lifetime[],
-  ...seen: Span[]
+  ...seenSpans: Span[]
 ): AlgorithmResult {
-  const suspects = new Set<number>(seen.map(({ id }) => id));
+  const suspects = new Set<number>(seenSpans.map(({ id }) => id));
   const left = new Set(elementSpans.filter(({ remove }) => !remove).map(({ insert }) => insert));
   let last = -Infinity;
-  let end = seen.reduce((latest, span) => Math.max(latest, span.return), -Infinity);
+  let end = seenSpans.reduce((latest, span) => Math.max(latest, span.return), -Infinity);
   for (const { insert, remove, latestInsert: insertBy, latestRemove: removeBy } of lifetimes) {
     suspects.add(insert.id);
     if (left.has(insert)) last = Math.max(last, insertBy);

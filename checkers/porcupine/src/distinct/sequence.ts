@@ -12,7 +12,7 @@ import type { Span } from './parse-history.ts';
 
 /** An operation that saw the collection empty, and the time assigned to the operation. */
 export interface EmptyObservation {
-  readonly empty: Span;
+  readonly span: Span;
   readonly at: number;
 }
 
@@ -36,14 +36,14 @@ interface SectionedPoint extends LinearizationPoint {
  */
 export function sequence(
   lifetimes: readonly Lifetime[],
-  glimpses: readonly EmptyObservation[],
+  emptyObservations: readonly EmptyObservation[],
   others: readonly Span[],
   isQueue: boolean,
 ): number[] {
-  const seen = [...glimpses].sort((a, b) => a.at - b.at);
+  const seen = [...emptyObservations].sort((a, b) => a.at - b.at);
   const times = Float64Array.from(seen, ({ at }) => at);
-  const placed: SectionedPoint[] = seen.map(({ empty, at }, i) => {
-    return { id: empty.id, at, section: 2 * i + 1, isRemoval: false };
+  const placedPoints: SectionedPoint[] = seen.map(({ span, at }, i) => {
+    return { id: span.id, at, section: 2 * i + 1, isRemoval: false };
   });
   const inserted = new Float64Array(times.length + 1).fill(-Infinity);
   inserted.set(times, 1);
@@ -63,11 +63,14 @@ export function sequence(
       removed[glimpsed] = removeAt;
     }
     const section = 2 * glimpsed;
-    placed.push({ id: insert.id, at: insertAt, section, isRemoval: false });
-    if (remove && removeAt < Infinity) placed.push({ id: remove.id, at: removeAt, section, isRemoval: true });
+    placedPoints.push({ id: insert.id, at: insertAt, section, isRemoval: false });
+    if (remove && removeAt < Infinity)
+      placedPoints.push({ id: remove.id, at: removeAt, section, isRemoval: true });
   }
-  placed.sort((a, b) => a.section - b.section || a.at - b.at || Number(a.isRemoval) - Number(b.isRemoval));
-  return mergeByCallTime(placed, others);
+  placedPoints.sort(
+    (a, b) => a.section - b.section || a.at - b.at || Number(a.isRemoval) - Number(b.isRemoval),
+  );
+  return mergeByCallTime(placedPoints, others);
 }
 
 /** Merges `others`, which are legal at any time, into `moments` at their call times. Returns the ids in order. */

@@ -20,38 +20,45 @@ import { mergeByCallTime, type EmptyObservation, type LinearizationPoint } from 
 /** Maximum number of guesses. */
 const MAX_GUESSES = 20;
 
-export function stack(reading: ParsedHistory, budget: Budget): AlgorithmResult {
-  const { elementSpans, unknownRemovals } = reading;
-  const answer = orderAsStack(elementSpans, reading, budget);
+export function stack(parsedHistory: ParsedHistory, budget: Budget): AlgorithmResult {
+  const { elementSpans, unknownRemovals } = parsedHistory;
+  const answer = orderAsStack(elementSpans, parsedHistory, budget);
   if (answer.kind === 'valid' || unknownRemovals.length === 0) return answer;
   const called = [...unknownRemovals].sort((a, b) => a.call - b.call);
   const everyOne = orderAsStack(
-    elementSpans.map((stay) => ({ ...stay, remove: stay.remove ?? called[0] })),
-    reading,
+    elementSpans.map((elementSpan) => ({ ...elementSpan, remove: elementSpan.remove ?? called[0] })),
+    parsedHistory,
     budget,
   );
   if (everyOne.kind === 'invalid') return everyOne;
-  return assignUnknownPops(reading, called, budget);
+  return assignUnknownPops(parsedHistory, called, budget);
 }
 
 /**
  * Assigns the pops of unknown outcome to the elements with the earliest deadlines. If the result cannot be nested,
  * retries with earlier deadlines for the elements involved.
  */
-function assignUnknownPops(reading: ParsedHistory, called: readonly Span[], budget: Budget): AlgorithmResult {
-  let left = deadlines(reading, budget);
+function assignUnknownPops(
+  parsedHistory: ParsedHistory,
+  calledSpans: readonly Span[],
+  budget: Budget,
+): AlgorithmResult {
+  let left = deadlines(parsedHistory, budget);
   // Pair the earliest deadline with the earliest call. If this pairing misses a deadline, every pairing does.
-  const isLate = ({ time }: Deadline, i: number): boolean => time < (called[i]?.call ?? Infinity);
+  const isLate = ({ time }: Deadline, i: number): boolean => time < (calledSpans[i]?.call ?? Infinity);
   if (left.some(isLate)) return { kind: 'invalid' };
   for (let attempt = 0; attempt < MAX_GUESSES && !left.some(isLate); attempt++) {
-    const taken = new Map(left.map(({ element }, i) => [element, called[i]]));
+    const assignedRemovals = new Map(left.map(({ element }, i) => [element, calledSpans[i]]));
     const answer = orderAsStack(
-      reading.elementSpans.map((stay) => ({ ...stay, remove: stay.remove ?? taken.get(stay) })),
-      reading,
+      parsedHistory.elementSpans.map((elementSpan) => ({
+        ...elementSpan,
+        remove: elementSpan.remove ?? assignedRemovals.get(elementSpan),
+      })),
+      parsedHistory,
       budget,
     );
     if (answer.kind !== 'invalid') return answer;
-    left = tightenDeadlines(left, reading, new Set(answer.suspects));
+    left = tightenDeadlines(left, parsedHistory, new Set(answer.suspects));
   }
   return { kind: 'undecided', why: 'pops with an unknown outcome may have removed different elements' };
 }
@@ -62,13 +69,13 @@ function assignUnknownPops(reading: ParsedHistory, called: readonly Span[], budg
  */
 function tightenDeadlines(
   left: readonly Deadline[],
-  reading: ParsedHistory,
+  parsedHistory: ParsedHistory,
   suspects: ReadonlySet<number>,
 ): Deadline[] {
   let end = -Infinity;
-  for (const { remove } of reading.elementSpans)
+  for (const { remove } of parsedHistory.elementSpans)
     if (remove && suspects.has(remove.id)) end = Math.max(end, remove.return);
-  for (const empty of reading.emptyObservations)
+  for (const empty of parsedHistory.emptyObservations)
     if (suspects.has(empty.id)) end = Math.max(end, empty.return);
   return left
     .map(({ element, time }) => ({
@@ -84,16 +91,15 @@ function orderAsStack(
   budget: Budget,
 ): AlgorithmResult {
   const lifetimes = stays.map(lifetime);
-  const occupied = new OccupiedIntervals(lifetimes);
+  const occupiedIntervals = new OccupiedIntervals(lifetimes);
   const glimpses: EmptyObservation[] = [];
-  for (const empty of emptyObservations) {
-    const at = occupied.nextFreeTime(empty.call);
-    if (at > empty.return)
-      return invalidResult(findCoveringChain(lifetimes, empty.call, empty.return), empty);
-    glimpses.push({ empty, at });
+  for (const span of emptyObservations) {
+    const at = occupiedIntervals.nextFreeTime(span.call);
+    if (at > span.return) return invalidResult(findCoveringChain(lifetimes, span.call, span.return), span);
+    glimpses.push({ span, at });
   }
   const nesting = nestLifetimes(lifetimes.filter(isCertain), budget);
-  if (nesting.kind === 'bottomless') return invalidResult(coveringLifetimes(nesting.stretch));
+  if (nesting.kind === 'bottomless') return invalidResult(coveringLifetimes(nesting.lifetimes));
   const passing = lifetimes.filter((one) => !isCertain(one)).flatMap(immediatePushAndPop);
   return {
     kind: 'valid',
@@ -105,12 +111,12 @@ function orderAsStack(
  * Returns a few elements whose lifetimes together cover the whole interval in which nesting failed. None of those
  * elements can be at the bottom of the stack either.
  */
-function coveringLifetimes(stretch: readonly Lifetime[]): Lifetime[] {
-  const begins = stretch[0]!.latestInsert;
-  const first = stretch
+function coveringLifetimes(lifetimes: readonly Lifetime[]): Lifetime[] {
+  const begins = lifetimes[0]!.latestInsert;
+  const first = lifetimes
     .filter(({ latestInsert: insertBy }) => insertBy === begins)
     .reduce((a, b) => (b.earliestRemove > a.earliestRemove ? b : a));
-  return [first, ...findCoveringChain(stretch, first.earliestRemove, Infinity)];
+  return [first, ...findCoveringChain(lifetimes, first.earliestRemove, Infinity)];
 }
 
 function isCertain({ latestInsert: insertBy, earliestRemove: removeFrom }: Lifetime): boolean {
@@ -128,27 +134,27 @@ function immediatePushAndPop({ insert, remove, earliestRemove: removeFrom }: Lif
  */
 function mergeEmptyObservations(
   moves: readonly StackEvent[],
-  glimpses: readonly EmptyObservation[],
+  emptyObservations: readonly EmptyObservation[],
 ): LinearizationPoint[] {
-  const waiting = [...glimpses].sort((a, b) => a.at - b.at);
+  const waiting = [...emptyObservations].sort((a, b) => a.at - b.at);
   const moments: LinearizationPoint[] = [];
   let next = 0;
   for (const move of moves) {
     const { insert, remove } = move.lifetime;
     for (; next < waiting.length; next++) {
-      const { empty, at } = waiting[next]!;
+      const { span, at } = waiting[next]!;
       if (move.isRemoval ? at >= move.at : at > move.at) break;
-      moments.push({ id: empty.id, at });
+      moments.push({ id: span.id, at });
     }
     if (!move.isRemoval) moments.push({ id: insert.id, at: move.at });
     else if (remove && move.at < Infinity) moments.push({ id: remove.id, at: move.at });
   }
-  for (const { empty, at } of waiting.slice(next)) moments.push({ id: empty.id, at });
+  for (const { span, at } of waiting.slice(next)) moments.push({ id: span.id, at });
   return moments;
 }
 
-function invalidResult(lifetimes: readonly Lifetime[], ...seen: readonly Span[]): AlgorithmResult {
-  const suspects = new Set(seen.map(({ id }) => id));
+function invalidResult(lifetimes: readonly Lifetime[], ...seenSpans: readonly Span[]): AlgorithmResult {
+  const suspects = new Set(seenSpans.map(({ id }) => id));
   for (const { insert, remove } of lifetimes) {
     suspects.add(insert.id);
     if (remove) suspects.add(remove.id);

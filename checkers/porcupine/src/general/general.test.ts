@@ -31,23 +31,32 @@ function expectBruteForceAgrees<S, I, O>(
   const isValid = isLinearizable(model, history);
   if (answer.kind !== (isValid ? 'valid' : 'invalid')) return false;
   if (answer.kind === 'valid') return verifyWitness(model, history, answer.witness) === undefined;
-  const { explained, longest } = algorithm.progress();
+  const { explainedCount, longestLinearization } = algorithm.progress();
   const ends = history.map((operation) => operation.return).filter((end) => end !== Infinity);
   ends.sort((a, b) => a - b);
   // Build the prefix: linearized operations keep their outcomes, and the others that were called by then get unknown
   // outcomes.
   const open = history
-    .filter(({ id, call }) => longest.includes(id) || (explained > 0 && call <= ends[explained - 1]!))
+    .filter(
+      ({ id, call }) =>
+        longestLinearization.includes(id) || (explainedCount > 0 && call <= ends[explainedCount - 1]!),
+    )
     .map((operation): Operation<I, O> => {
-      return longest.includes(operation.id)
+      return longestLinearization.includes(operation.id)
         ? operation
         : { ...operation, output: undefined, return: Infinity };
     });
-  const known = history.filter(({ id, return: end }) => longest.includes(id) && end !== Infinity).length;
-  return verifyWitness(model, open, longest) === undefined && known >= explained && explained < ends.length;
+  const knownCount = history.filter(
+    ({ id, return: end }) => longestLinearization.includes(id) && end !== Infinity,
+  ).length;
+  return (
+    verifyWitness(model, open, longestLinearization) === undefined &&
+    knownCount >= explainedCount &&
+    explainedCount < ends.length
+  );
 }
 
-describe('agrees with the definition', () => {
+describe('the general search compared with brute force', () => {
   const cases = [
     [
       'register',
@@ -60,7 +69,7 @@ describe('agrees with the definition', () => {
   });
 });
 
-describe('agrees with the just-in-time search', () => {
+describe('the general search compared with the just-in-time search', () => {
   const MIXES = [
     { get: 5, put: 3, cas: 2, append: 0, delete: 0 },
     { get: 4, put: 2, cas: 1, append: 2, delete: 1 },
@@ -71,7 +80,7 @@ describe('agrees with the just-in-time search', () => {
     clients: 2 + (seed % 5),
     keys: 1,
     weights: MIXES[seed % 2]!,
-    unknown: [0, 0.05, 0.1][seed % 3]!,
+    unknownOutcomeShare: [0, 0.05, 0.1][seed % 3]!,
     ...(seed % 4 < 2 && { values: 3 }),
   });
 
@@ -83,12 +92,13 @@ describe('agrees with the just-in-time search', () => {
       for (let seed = 0; seed < caseCount(2000); seed++) {
         const valid = simulate(settings(seed));
         for (const history of [valid, withChangedResult(valid, new Random(seed))]) {
-          const ours = checkOperations(kv(), history, { algorithm: 'general', timeout: 300_000 });
+          const generalResult = checkOperations(kv(), history, { algorithm: 'general', timeout: 300_000 });
           const other = checkOperations(kv(), history, { algorithm: 'jit', timeout: 300_000 });
-          if (ours.verdict !== other.verdict) expect.fail(`seed ${seed}: ${ours.verdict}, ${other.verdict}`);
-          const [{ blocked }, { blocked: sameOne }] = [ours.partitions[0]!, other.partitions[0]!];
+          if (generalResult.verdict !== other.verdict)
+            expect.fail(`seed ${seed}: ${generalResult.verdict}, ${other.verdict}`);
+          const [{ blocked }, { blocked: sameOne }] = [generalResult.partitions[0]!, other.partitions[0]!];
           if (blocked !== sameOne) expect.fail(`seed ${seed}: blocked at ${blocked}, ${sameOne}`);
-          verdicts[ours.verdict]++;
+          verdicts[generalResult.verdict]++;
         }
       }
       expect(verdicts.unknown).toBe(0);
@@ -118,7 +128,14 @@ test("the general search finds a violation even if the model's hints are wrong",
 
 test('the size of a memoization entry of the linearizability search does not depend on the length of the history', () => {
   const one = { get: 1, put: 1, cas: 0, append: 0, delete: 0 };
-  const history = simulate({ seed: 1, operations: 20_000, clients: 5, keys: 1, weights: one, unknown: 0 });
+  const history = simulate({
+    seed: 1,
+    operations: 20_000,
+    clients: 5,
+    keys: 1,
+    weights: one,
+    unknownOutcomeShare: 0,
+  });
   const { verdict } = checkOperations(kv(), history, { algorithm: 'general', memory: 2e7 });
   expect(verdict).toBe('valid');
 });
@@ -130,7 +147,7 @@ test('an operation of unknown outcome may take effect long after its call', () =
     clients: 3,
     keys: 1,
     weights: { get: 1, put: 1, cas: 0, append: 0, delete: 0 },
-    unknown: 0,
+    unknownOutcomeShare: 0,
   });
   const end = Math.max(...busy.map((operation) => operation.return));
   const late = (value: string, read: string): readonly KvOperation[] => [
@@ -148,7 +165,7 @@ test('an operation of unknown outcome may take effect long after its call', () =
 });
 
 test(
-  'unknown outcomes add little search cost if their operations took effect soon',
+  'operations of unknown outcome add little cost to the general search if they took effect soon after their call',
   { tags: ['deep'] },
   () => {
     const history = simulate({
@@ -157,7 +174,7 @@ test(
       clients: 5,
       keys: 1,
       weights: { get: 2, put: 1, cas: 1, append: 1, delete: 0 },
-      unknown: 0.02,
+      unknownOutcomeShare: 0.02,
     });
     expect(checkOperations(kv(), history, { algorithm: 'general', timeout: 300_000 }).verdict).toBe('valid');
   },

@@ -48,24 +48,33 @@ class GeneralAlgorithm<S, I, O> implements Algorithm {
     const hold = (): void => {
       this.#budget.checkMemory(this.#searches.reduce((sum, { bytes }) => sum + bytes, steps.bytes));
     };
-    const ways: readonly UnknownOutcomeStrategy[] =
+    const unknownOutcomeStrategies: readonly UnknownOutcomeStrategy[] =
       layout.unknownOperations.length > 0 ? ['early', 'late'] : ['late'];
-    this.#searches = ways.map((unknowns) => new Search(layout, unknowns, steps, this.#budget, hold));
+    this.#searches = unknownOutcomeStrategies.map(
+      (unknowns) => new Search(layout, unknowns, steps, this.#budget, hold),
+    );
     for (let turn = BASE_STEPS + STEPS_PER_OPERATION * layout.count; ; turn *= BUDGET_GROWTH) {
       for (const search of this.#searches) {
-        const found = search.run(search.unknowns === 'early' ? EARLY_SEARCH_STEP_FACTOR * turn : turn);
-        if (found === true) return { kind: 'valid', witness: search.longest };
+        const found = search.run(
+          search.unknownOutcomeStrategy === 'early' ? EARLY_SEARCH_STEP_FACTOR * turn : turn,
+        );
+        if (found === true) return { kind: 'valid', witness: search.longestLinearization };
         if (found === false) return { kind: 'invalid' };
       }
     }
   }
 
   progress(): Progress {
-    const [furthest] = [...this.#searches].sort((a, b) => b.explained - a.explained);
-    if (!furthest) return { explained: 0, longest: [] };
-    const tries = new Map<number, number>();
+    const [furthest] = [...this.#searches].sort((a, b) => b.explainedCount - a.explainedCount);
+    if (!furthest) return { explainedCount: 0, longestLinearization: [] };
+    const attemptCounts = new Map<number, number>();
     for (const search of this.#searches)
-      for (const [id, count] of search.tries) tries.set(id, (tries.get(id) ?? 0) + count);
-    return { explained: furthest.explained, longest: furthest.longest, tries };
+      for (const [id, count] of search.attemptCounts)
+        attemptCounts.set(id, (attemptCounts.get(id) ?? 0) + count);
+    return {
+      explainedCount: furthest.explainedCount,
+      longestLinearization: furthest.longestLinearization,
+      attemptCounts,
+    };
   }
 }

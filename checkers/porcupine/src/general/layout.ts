@@ -58,31 +58,37 @@ export function layOut<S, I, O>(
   budget: Budget,
 ): Layout {
   const byCall = [...operations].sort((a, b) => a.call - b.call);
-  const known = byCall.filter((operation) => operation.return !== Infinity);
-  const count = known.length;
-  const returns = Int32Array.from(known.keys()).sort((a, b) => known[a]!.return - known[b]!.return || a - b);
+  const knownOperations = byCall.filter((operation) => operation.return !== Infinity);
+  const count = knownOperations.length;
+  const returns = Int32Array.from(knownOperations.keys()).sort(
+    (a, b) => knownOperations[a]!.return - knownOperations[b]!.return || a - b,
+  );
   const classOf = new Int32Array(count);
   const slotOf = new Int32Array(count);
   const called = new Int32Array(count);
-  const open = new PendingOperations(known);
-  const rivals = known.map((): number[] => []);
+  const openOperations = new PendingOperations(knownOperations);
+  const rivals = knownOperations.map((): number[] => []);
   const free: number[] = [];
   let slots = 0;
   let next = 0;
-  returns.forEach((back, k) => {
+  returns.forEach((returningOperation, k) => {
     // Intervals are closed: at equal times, a call comes before a return.
-    for (; next < count && known[next]!.call <= known[back]!.return; next++) {
+    for (
+      ;
+      next < count && knownOperations[next]!.call <= knownOperations[returningOperation]!.return;
+      next++
+    ) {
       budget.tick();
-      classOf[next] = steps.classOf(known[next]!);
+      classOf[next] = steps.classOf(knownOperations[next]!);
       slotOf[next] = free.pop() ?? slots++;
-      open.add(next, classOf[next]!, rivals);
+      openOperations.add(next, classOf[next]!, rivals);
     }
     called[k] = next;
-    open.delete(back, classOf[back]!);
-    free.push(slotOf[back]!);
+    openOperations.delete(returningOperation, classOf[returningOperation]!);
+    free.push(slotOf[returningOperation]!);
   });
-  const ids = known.map(({ id }) => id);
-  const unknown = unknownOperationsOf(byCall, known, returns, steps, budget);
+  const ids = knownOperations.map(({ id }) => id);
+  const unknown = unknownOperationsOf(byCall, knownOperations, returns, steps, budget);
   return { count, ids, classOf, slotOf, slots, substitutes: rivals, returns, callCounts: called, ...unknown };
 }
 
@@ -91,18 +97,18 @@ class PendingOperations {
   readonly #knownOperations: readonly Operation[];
   readonly #byClass = new Map<number, number[]>();
 
-  constructor(known: readonly Operation[]) {
-    this.#knownOperations = known;
+  constructor(knownOperations: readonly Operation[]) {
+    this.#knownOperations = knownOperations;
   }
 
   /**
    * Marks an operation as pending. Updates `rivals`, which lists for each operation the concurrent operations with the
    * same input and output that return earlier.
    */
-  add(operation: number, of: number, rivals: readonly number[][]): void {
-    const others = this.#byClass.get(of);
+  add(operation: number, classNumber: number, rivals: readonly number[][]): void {
+    const others = this.#byClass.get(classNumber);
     if (!others) {
-      this.#byClass.set(of, [operation]);
+      this.#byClass.set(classNumber, [operation]);
       return;
     }
     const end = this.#knownOperations[operation]!.return;
@@ -114,15 +120,15 @@ class PendingOperations {
     others.push(operation);
   }
 
-  delete(operation: number, of: number): void {
-    const others = this.#byClass.get(of)!;
+  delete(operation: number, classNumber: number): void {
+    const others = this.#byClass.get(classNumber)!;
     others.splice(others.indexOf(operation), 1);
   }
 }
 
 function unknownOperationsOf<S, I, O>(
   byCall: readonly Operation<I, O>[],
-  known: readonly Operation<I, O>[],
+  operations: readonly Operation<I, O>[],
   returns: Int32Array,
   steps: TransitionCache<S, I, O>,
   budget: Budget,
@@ -133,12 +139,12 @@ function unknownOperationsOf<S, I, O>(
   for (const operation of byCall) {
     if (operation.return !== Infinity) continue;
     budget.tick();
-    while (since < returns.length && known[returns[since]!]!.return < operation.call) since++;
+    while (since < returns.length && operations[returns[since]!]!.return < operation.call) since++;
     // An operation that was called after the last return cannot affect any result.
     if (since === returns.length) break;
-    const of = steps.classOf(operation);
-    const group = groups.get(of) ?? { classNumber: of, members: [] };
-    groups.set(of, group);
+    const classNumber = steps.classOf(operation);
+    const group = groups.get(classNumber) ?? { classNumber, members: [] };
+    groups.set(classNumber, group);
     group.members.push(lost.push({ id: operation.id, firstReturnIndex: since }) - 1);
   }
   return { unknownOperations: lost, groups: [...groups.values()] };

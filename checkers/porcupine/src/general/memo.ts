@@ -26,10 +26,10 @@ export class Memo {
   #usedLength = 0;
   #count = 0;
 
-  constructor(words: number, spent: InternedBitSets) {
+  constructor(words: number, usedUnknownSets: InternedBitSets) {
     this.#wordsPerSet = words;
     this.#entrySize = HEADER_SIZE + words;
-    this.#usedUnknownSets = spent;
+    this.#usedUnknownSets = usedUnknownSets;
     this.#entries = new Int32Array(this.#entrySize << 8);
   }
 
@@ -45,16 +45,16 @@ export class Memo {
    * Returns whether a visited configuration allows every continuation that the given one allows. If not, records the
    * given configuration as visited.
    */
-  covers(k: number, state: number, spent: number, done: Int32Array): boolean {
+  covers(k: number, state: number, usedUnknownsSetId: number, done: Int32Array): boolean {
     const entries = this.#entries;
     const head = this.#hashConfiguration(k, state, done, 0);
     let left = MAX_COMPARISONS;
     for (let at = this.#bucketHeads[head]!; at >= 0 && left > 0; at = entries[at + 3]!, left--) {
       if (entries[at] !== k || entries[at + 1] !== state || !this.#hasSameDoneSet(at + HEADER_SIZE, done))
         continue;
-      if (this.#usedUnknownSets.isSubset(entries[at + 2]!, spent)) return true;
+      if (this.#usedUnknownSets.isSubset(entries[at + 2]!, usedUnknownsSetId)) return true;
     }
-    this.#add(head, k, state, spent, done);
+    this.#add(head, k, state, usedUnknownsSetId, done);
     return false;
   }
 
@@ -63,7 +63,7 @@ export class Memo {
     return true;
   }
 
-  #add(head: number, k: number, state: number, spent: number, done: Int32Array): void {
+  #add(head: number, k: number, state: number, usedUnknownsSetId: number, done: Int32Array): void {
     if (this.#usedLength + this.#entrySize > this.#entries.length) {
       const larger = new Int32Array(this.#entries.length * 2);
       larger.set(this.#entries);
@@ -73,7 +73,7 @@ export class Memo {
     this.#usedLength += this.#entrySize;
     this.#entries[at] = k;
     this.#entries[at + 1] = state;
-    this.#entries[at + 2] = spent;
+    this.#entries[at + 2] = usedUnknownsSetId;
     this.#entries[at + 3] = this.#bucketHeads[head]!;
     for (let w = 0; w < this.#wordsPerSet; w++) this.#entries[at + HEADER_SIZE + w] = done[w]!;
     this.#bucketHeads[head] = at;

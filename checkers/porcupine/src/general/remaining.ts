@@ -1,6 +1,6 @@
 /**
  * The completed operations that are not yet linearized, as a doubly linked list in call order. Operations are removed
- * with `remove` and restored in reverse order with `putBack` (Wing & Gong).
+ * with `remove` and restored in reverse order with `restore` (Wing & Gong).
  */
 import type { Layout } from './layout.ts';
 
@@ -11,9 +11,9 @@ export class RemainingOperations {
    * The linearized operations that return after the k-th return, as a bit set indexed by each operation's slot
    * (`layout.ts`).
    */
-  readonly done: Int32Array;
+  readonly linearizedSlots: Int32Array;
   /** A circular list whose sentinel node has the index `count`. */
-  readonly #next: Int32Array;
+  readonly #successors: Int32Array;
   readonly #previous: Int32Array;
   readonly #isDone: Uint8Array;
   readonly #layout: Layout;
@@ -21,11 +21,11 @@ export class RemainingOperations {
   constructor(layout: Layout) {
     const { count, slots } = layout;
     this.#layout = layout;
-    this.done = new Int32Array(Math.ceil(slots / 32));
-    this.#next = new Int32Array(count + 1);
+    this.linearizedSlots = new Int32Array(Math.ceil(slots / 32));
+    this.#successors = new Int32Array(count + 1);
     this.#previous = new Int32Array(count + 1);
     for (let i = 0; i < count; i++) {
-      this.#next[i] = i + 1;
+      this.#successors[i] = i + 1;
       this.#previous[i + 1] = i;
     }
     this.#previous[0] = count;
@@ -33,16 +33,16 @@ export class RemainingOperations {
   }
 
   get bytes(): number {
-    return this.#next.byteLength * 3;
+    return this.#successors.byteLength * 3;
   }
 
   /** The first remaining operation, which may be linearized next if its number is below `called[k]`. */
-  get first(): number {
-    return this.#next[this.#layout.count]!;
+  get firstOperation(): number {
+    return this.#successors[this.#layout.count]!;
   }
 
-  after(operation: number): number {
-    return this.#next[operation]!;
+  operationAfter(operation: number): number {
+    return this.#successors[operation]!;
   }
 
   /** Returns whether a remaining, already called operation that returns earlier can substitute for `operation`. */
@@ -54,8 +54,8 @@ export class RemainingOperations {
 
   remove(operation: number): void {
     const { returns, slotOf, count } = this.#layout;
-    this.#next[this.#previous[operation]!] = this.#next[operation]!;
-    this.#previous[this.#next[operation]!] = this.#previous[operation]!;
+    this.#successors[this.#previous[operation]!] = this.#successors[operation]!;
+    this.#previous[this.#successors[operation]!] = this.#previous[operation]!;
     this.#isDone[operation] = 1;
     if (returns[this.firstReturnIndex] !== operation) {
       this.#toggleDone(slotOf[operation]!);
@@ -70,16 +70,16 @@ export class RemainingOperations {
   }
 
   /** Undoes the last `remove`. `k` is the value that `firstReturnIndex` had before that removal. */
-  putBack(operation: number, k: number): void {
+  restore(operation: number, k: number): void {
     const { returns, slotOf } = this.#layout;
     if (this.firstReturnIndex === k) this.#toggleDone(slotOf[operation]!);
     else while (--this.firstReturnIndex > k) this.#toggleDone(slotOf[returns[this.firstReturnIndex]!]!);
     this.#isDone[operation] = 0;
-    this.#previous[this.#next[operation]!] = operation;
-    this.#next[this.#previous[operation]!] = operation;
+    this.#previous[this.#successors[operation]!] = operation;
+    this.#successors[this.#previous[operation]!] = operation;
   }
 
   #toggleDone(slot: number): void {
-    this.done[slot >> 5]! ^= 1 << (slot & 31);
+    this.linearizedSlots[slot >> 5]! ^= 1 << (slot & 31);
   }
 }

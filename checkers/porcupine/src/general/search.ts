@@ -41,7 +41,7 @@ const GROUP_EXHAUSTED = 2 ** 31 - 1;
 
 /**
  * Integers per stack frame: the linearized operation, then the values to restore on backtracking (the group, the return
- * index `firstReturnIndex`, the state, the set of used operations of unknown outcome, and the length of `#pending`).
+ * index `firstReturnIndex`, the state, the set of used operations of unknown outcome, and the length of `#untriedOperations`).
  */
 const FRAME_SIZE = 6;
 
@@ -51,16 +51,16 @@ export class Search<S, I, O> {
   readonly #budget: Budget;
   readonly #reportMemory: () => void;
   readonly #sets: InternedBitSets;
-  readonly unknowns: UnknownOutcomeStrategy;
+  readonly unknownOutcomeStrategy: UnknownOutcomeStrategy;
   readonly #memo: Memo;
-  readonly #remaining: RemainingOperations;
+  readonly #remainingOperations: RemainingOperations;
   #state: number;
   #usedUnknowns = EMPTY_SET;
   /**
    * Stack of the completed operations not yet tried, for all search depths. `#nextGroup` is the next group of
    * interchangeable operations of unknown outcome to try.
    */
-  #pending = new Int32Array(1 << 8);
+  #untriedOperations = new Int32Array(1 << 8);
   #pendingEnd = 0;
   #nextGroup = 0;
   /** For each group of interchangeable operations of unknown outcome, how many are linearized, in call order. */
@@ -82,23 +82,23 @@ export class Search<S, I, O> {
   /** For each group of interchangeable operations of unknown outcome, how often the search linearized a member. */
   readonly #triesPerGroup: Float64Array;
 
-  /** `hold` is a callback that checks the memory limit, called when memory use may have grown. */
+  /** `reportMemory` is a callback that checks the memory limit, called when memory use may have grown. */
   constructor(
     layout: Layout,
     unknowns: UnknownOutcomeStrategy,
     steps: TransitionCache<S, I, O>,
     budget: Budget,
-    hold: () => void,
+    reportMemory: () => void,
   ) {
     this.#layout = layout;
-    this.unknowns = unknowns;
+    this.unknownOutcomeStrategy = unknowns;
     this.#steps = steps;
     this.#budget = budget;
-    this.#reportMemory = hold;
-    this.#remaining = new RemainingOperations(layout);
+    this.#reportMemory = reportMemory;
+    this.#remainingOperations = new RemainingOperations(layout);
     this.#sets = new InternedBitSets(layout.unknownOperations.length);
-    this.#memo = new Memo(this.#remaining.done.length, this.#sets);
-    this.#state = steps.initial;
+    this.#memo = new Memo(this.#remainingOperations.linearizedSlots.length, this.#sets);
+    this.#state = steps.initialState;
     this.#usedPerGroup = new Int32Array(layout.groups.length);
     this.#nextAvailableAt = Int32Array.from(
       layout.groups,
@@ -111,39 +111,39 @@ export class Search<S, I, O> {
   }
 
   /** The length, in completions, of the longest history prefix that the search has linearized. */
-  get explained(): number {
-    return Math.max(this.#furthestReturn, this.#remaining.firstReturnIndex);
+  get explainedCount(): number {
+    return Math.max(this.#furthestReturn, this.#remainingOperations.firstReturnIndex);
   }
 
   /** Ids along the path that got furthest. After success, this is the linearization. */
-  get longest(): number[] {
-    return this.#remaining.firstReturnIndex > this.#furthestReturn
+  get longestLinearization(): number[] {
+    return this.#remainingOperations.firstReturnIndex > this.#furthestReturn
       ? this.#idsOf(this.#currentChoices())
       : this.#idsOf(this.#longestPath);
   }
 
   /** Maps the id of each group's first operation to the number of times a member of the group was linearized. */
-  get tries(): ReadonlyMap<number, number> {
+  get attemptCounts(): ReadonlyMap<number, number> {
     const { groups, unknownOperations } = this.#layout;
-    const tried = [...groups.keys()].filter((i) => this.#triesPerGroup[i]! > 0);
+    const triedGroups = [...groups.keys()].filter((i) => this.#triesPerGroup[i]! > 0);
     return new Map(
-      tried.map((i) => [unknownOperations[groups[i]!.members[0]!]!.id, this.#triesPerGroup[i]!]),
+      triedGroups.map((i) => [unknownOperations[groups[i]!.members[0]!]!.id, this.#triesPerGroup[i]!]),
     );
   }
 
   /** Approximate memory use, excluding `steps`. */
   get bytes(): number {
-    const stacks = this.#frames.byteLength + this.#pending.byteLength;
-    return this.#memo.bytes + this.#sets.bytes + stacks + this.#remaining.bytes;
+    const stacks = this.#frames.byteLength + this.#untriedOperations.byteLength;
+    return this.#memo.bytes + this.#sets.bytes + stacks + this.#remainingOperations.bytes;
   }
 
   /**
-   * Returns whether a linearization exists, or undefined if the search is unfinished after `most` steps. Call again to
+   * Returns whether a linearization exists, or undefined if the search is unfinished after `maxSteps` steps. Call again to
    * resume. Throws `OutOfBudget`.
    */
-  run(most: number): boolean | undefined {
+  run(maxSteps: number): boolean | undefined {
     const { count } = this.#layout;
-    for (let left = most; this.#remaining.firstReturnIndex < count; left--) {
+    for (let left = maxSteps; this.#remainingOperations.firstReturnIndex < count; left--) {
       if (left === 0) return undefined;
       if (!this.#linearizeNext() && !this.#stepBack()) return false;
     }
@@ -153,23 +153,31 @@ export class Search<S, I, O> {
   /** Pushes the completed operations that may come next onto the stack of choices, with the best on top. */
   #pushChoices(): void {
     const { callCounts, returns, classOf } = this.#layout;
-    const due = returns[this.#remaining.firstReturnIndex]!;
-    const end = callCounts[this.#remaining.firstReturnIndex]!;
+    const due = returns[this.#remainingOperations.firstReturnIndex]!;
+    const end = callCounts[this.#remainingOperations.firstReturnIndex]!;
     let found = 0;
     this.#nextGroup = 0;
-    for (let at = this.#remaining.first; at < end; at = this.#remaining.after(at)) {
+    for (
+      let at = this.#remainingOperations.firstOperation;
+      at < end;
+      at = this.#remainingOperations.operationAfter(at)
+    ) {
       this.#budget.tick();
-      const of = classOf[at]!;
-      const result = this.#steps.result(this.#state, of);
-      if (result === NO_STATE || this.#remaining.hasSubstitute(at) || this.#isLastStepRedundant(of, result))
+      const classNumber = classOf[at]!;
+      const result = this.#steps.result(this.#state, classNumber);
+      if (
+        result === NO_STATE ||
+        this.#remainingOperations.hasSubstitute(at) ||
+        this.#isLastStepRedundant(classNumber, result)
+      )
         continue;
       this.#candidates[found] = at;
       this.#ranks[found++] = this.#rankOf(at, result, due);
     }
-    if (this.#pendingEnd + found > this.#pending.length) this.#growPending(found);
+    if (this.#pendingEnd + found > this.#untriedOperations.length) this.#growPending(found);
     for (let rank = RANK_OTHER; rank >= 0; rank--) {
       for (let i = found - 1; i >= 0; i--)
-        if (this.#ranks[i] === rank) this.#pending[this.#pendingEnd++] = this.#candidates[i]!;
+        if (this.#ranks[i] === rank) this.#untriedOperations[this.#pendingEnd++] = this.#candidates[i]!;
     }
   }
 
@@ -183,17 +191,17 @@ export class Search<S, I, O> {
 
   /** Linearizes the next candidate operation. Returns false if no candidate is left. */
   #linearizeNext(): boolean {
-    if (this.unknowns === 'early') return this.#nextUnknown() || this.#nextKnown();
+    if (this.unknownOutcomeStrategy === 'early') return this.#nextUnknown() || this.#nextKnown();
     return this.#nextKnown() || this.#nextUnknown();
   }
 
   #nextKnown(): boolean {
     const start = this.#depth === 0 ? 0 : this.#frames[(this.#depth - 1) * FRAME_SIZE + 5]!;
     while (this.#pendingEnd > start) {
-      const operation = this.#pending[--this.#pendingEnd]!;
+      const operation = this.#untriedOperations[--this.#pendingEnd]!;
       this.#pushFrame(operation);
       this.#state = this.#steps.result(this.#state, this.#layout.classOf[operation]!);
-      this.#remaining.remove(operation);
+      this.#remainingOperations.remove(operation);
       if (this.#isNewConfiguration()) return true;
     }
     return false;
@@ -201,7 +209,7 @@ export class Search<S, I, O> {
 
   #nextUnknown(): boolean {
     const { groups } = this.#layout;
-    const { firstReturnIndex: k } = this.#remaining;
+    const { firstReturnIndex: k } = this.#remainingOperations;
     for (; this.#nextGroup < groups.length; this.#nextGroup++) {
       if (this.#nextAvailableAt[this.#nextGroup]! > k) {
         // Groups are sorted by their first call, so if this group has not been called yet, no later group has.
@@ -224,42 +232,44 @@ export class Search<S, I, O> {
     return false;
   }
 
-  /** Adjusts the number of linearized members of the current group by `more`. */
-  #adjustGroupUse(more: 1 | -1): void {
+  /** Adjusts the number of linearized members of the current group by `delta`. */
+  #adjustGroupUse(delta: 1 | -1): void {
     const { groups, unknownOperations } = this.#layout;
-    const used = (this.#usedPerGroup[this.#nextGroup]! += more);
+    const used = (this.#usedPerGroup[this.#nextGroup]! += delta);
     const next = groups[this.#nextGroup]!.members[used];
     this.#nextAvailableAt[this.#nextGroup] =
       next === undefined ? GROUP_EXHAUSTED : unknownOperations[next]!.firstReturnIndex;
   }
 
-  #growPending(by: number): void {
-    const larger = new Int32Array(Math.max(this.#pending.length * 2, this.#pendingEnd + by));
-    larger.set(this.#pending);
-    this.#pending = larger;
+  #growPending(extraLength: number): void {
+    const larger = new Int32Array(
+      Math.max(this.#untriedOperations.length * 2, this.#pendingEnd + extraLength),
+    );
+    larger.set(this.#untriedOperations);
+    this.#untriedOperations = larger;
   }
 
   /**
-   * Returns whether the previous step is redundant: its outcome is unknown, and an operation of class `of` reaches the
+   * Returns whether the previous step is redundant: its outcome is unknown, and an operation of class `classNumber` reaches the
    * state `result` without it.
    */
-  #isLastStepRedundant(of: number, result: number): boolean {
+  #isLastStepRedundant(classNumber: number, result: number): boolean {
     const top = (this.#depth - 1) * FRAME_SIZE;
-    if (this.unknowns === 'early' || top < 0 || this.#frames[top]! >= 0) return false;
-    return this.#steps.result(this.#frames[top + 3]!, of) === result;
+    if (this.unknownOutcomeStrategy === 'early' || top < 0 || this.#frames[top]! >= 0) return false;
+    return this.#steps.result(this.#frames[top + 3]!, classNumber) === result;
   }
 
   /** Returns whether the current configuration is new. If not, undoes the last step. */
   #isNewConfiguration(): boolean {
     if (
       !this.#memo.covers(
-        this.#remaining.firstReturnIndex,
+        this.#remainingOperations.firstReturnIndex,
         this.#state,
         this.#usedUnknowns,
-        this.#remaining.done,
+        this.#remainingOperations.linearizedSlots,
       )
     ) {
-      if (this.#remaining.firstReturnIndex < this.#layout.count) this.#pushChoices();
+      if (this.#remainingOperations.firstReturnIndex < this.#layout.count) this.#pushChoices();
       if ((this.#memo.count & 1023) === 0) this.#reportMemory();
       return true;
     }
@@ -276,7 +286,7 @@ export class Search<S, I, O> {
     const frame = this.#depth++ * FRAME_SIZE;
     this.#frames[frame] = choice;
     this.#frames[frame + 1] = this.#nextGroup;
-    this.#frames[frame + 2] = this.#remaining.firstReturnIndex;
+    this.#frames[frame + 2] = this.#remainingOperations.firstReturnIndex;
     this.#frames[frame + 3] = this.#state;
     this.#frames[frame + 4] = this.#usedUnknowns;
     this.#frames[frame + 5] = this.#pendingEnd;
@@ -288,7 +298,7 @@ export class Search<S, I, O> {
     const choice = this.#frames[frame]!;
     this.#nextGroup = this.#frames[frame + 1]!;
     if (choice < 0) this.#adjustGroupUse(-1);
-    else this.#remaining.putBack(choice, this.#frames[frame + 2]!);
+    else this.#remainingOperations.restore(choice, this.#frames[frame + 2]!);
     this.#state = this.#frames[frame + 3]!;
     this.#usedUnknowns = this.#frames[frame + 4]!;
     return choice;
@@ -296,8 +306,8 @@ export class Search<S, I, O> {
 
   /** Backtracks one step. Returns false if there is no step to undo. */
   #stepBack(): boolean {
-    if (this.#remaining.firstReturnIndex > this.#furthestReturn) {
-      this.#furthestReturn = this.#remaining.firstReturnIndex;
+    if (this.#remainingOperations.firstReturnIndex > this.#furthestReturn) {
+      this.#furthestReturn = this.#remainingOperations.firstReturnIndex;
       this.#longestPath.length = this.#sharedPrefixLength;
       for (let i = this.#sharedPrefixLength; i < this.#depth; i++)
         this.#longestPath.push(this.#frames[i * FRAME_SIZE]!);

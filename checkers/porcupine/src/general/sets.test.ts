@@ -6,22 +6,22 @@ test.each([1, 32, 33, 200, 5000])('equal sets of numbers below %i are interned t
   const sets = new InternedBitSets(size);
   const random = new Random(size);
   const numbers = new Map<string, number>([['', EMPTY_SET]]);
-  const made: { readonly items: ReadonlySet<number>; readonly id: number }[] = [
+  const createdSets: { readonly items: ReadonlySet<number>; readonly id: number }[] = [
     { items: new Set(), id: EMPTY_SET },
   ];
   for (let i = 0; i < 300; i++) {
-    const from = made[random.int(made.length)]!;
+    const from = createdSets[random.int(createdSets.length)]!;
     const item = random.int(size);
     const items = new Set([...from.items, item]);
     const id = sets.add(from.id, item);
     const key = [...items].sort((a, b) => a - b).join();
     expect(id).toBe(numbers.get(key) ?? id);
     numbers.set(key, id);
-    made.push({ items, id });
+    createdSets.push({ items, id });
   }
   expect(new Set(numbers.values()).size).toBe(numbers.size);
-  const wrong = made.find((a) =>
-    made.some((b) => sets.isSubset(a.id, b.id) !== [...a.items].every((item) => b.items.has(item))),
+  const mismatch = createdSets.find((a) =>
+    createdSets.some((b) => sets.isSubset(a.id, b.id) !== [...a.items].every((item) => b.items.has(item))),
   );
-  expect(wrong).toBeUndefined();
+  expect(mismatch).toBeUndefined();
 });

@@ -59,16 +59,16 @@ export class InternedBitSets {
   #internLeaf(word: number): number {
     const high = word >>> 16;
     const low = word & 0xffff;
-    const known = this.#leaves.get(high, low);
-    if (known !== NO_ENTRY) return known;
+    const existing = this.#leaves.get(high, low);
+    if (existing !== NO_ENTRY) return existing;
     const leaf = this.#createNode(word, 0);
     this.#leaves.add(high, low, leaf);
     return leaf;
   }
 
   #node(left: number, right: number): number {
-    const known = this.#nodes.get(left, right);
-    if (known !== NO_ENTRY) return known;
+    const existing = this.#nodes.get(left, right);
+    if (existing !== NO_ENTRY) return existing;
     const node = this.#createNode(left, right);
     this.#nodes.add(left, right, node);
     return node;

@@ -15,7 +15,7 @@ import { StateTable } from '../states.ts';
 export const NO_STATE = -1;
 
 export class TransitionCache<S, I, O> {
-  readonly initial: number;
+  readonly initialState: number;
   readonly #model: Model<S, I, O>;
   readonly #budget: Budget;
   readonly #states: StateTable<S>;
@@ -30,7 +30,7 @@ export class TransitionCache<S, I, O> {
     this.#model = model;
     this.#budget = budget;
     this.#states = new StateTable<S>(model);
-    this.initial = this.#states.intern(model.init());
+    this.initialState = this.#states.intern(model.init());
   }
 
   /** Number of classes. */
@@ -46,25 +46,25 @@ export class TransitionCache<S, I, O> {
   classOf(operation: Operation<I, O>): number {
     const input = this.#keys.intern(operation.input);
     const output = this.#keys.intern(operation.output);
-    const known = this.#classByInputOutput.get(input, output);
-    if (known !== NO_ENTRY) return known;
-    const of = this.#sampleOperations.push(operation) - 1;
-    this.#classByInputOutput.add(input, output, of);
-    return of;
+    const existing = this.#classByInputOutput.get(input, output);
+    if (existing !== NO_ENTRY) return existing;
+    const classNumber = this.#sampleOperations.push(operation) - 1;
+    this.#classByInputOutput.add(input, output, classNumber);
+    return classNumber;
   }
 
   /** The number of the state that the step leads to, or NO_STATE. */
-  result(state: number, of: number): number {
-    const known = this.#results.get(state, of);
-    if (known !== NO_ENTRY) return known;
-    const result = this.#computeStep(state, of);
-    this.#results.add(state, of, result);
+  result(state: number, classNumber: number): number {
+    const cached = this.#results.get(state, classNumber);
+    if (cached !== NO_ENTRY) return cached;
+    const result = this.#computeStep(state, classNumber);
+    this.#results.add(state, classNumber, result);
     return result;
   }
 
-  #computeStep(state: number, of: number): number {
+  #computeStep(state: number, classNumber: number): number {
     this.#budget.tick();
-    const { input, output } = this.#sampleOperations[of]!;
+    const { input, output } = this.#sampleOperations[classNumber]!;
     const before = this.#states.get(state);
     const next = this.#model.step(before, input, output);
     if (next === ILLEGAL) return NO_STATE;

@@ -92,9 +92,9 @@ export class Branches {
     this.choices = new Int32Array(2 + slots + classes.size);
     this.#ranks = new Int32Array(this.choices.length);
     this.#unknownClasses = [...problem.observedRanges.keys()];
-    for (const of of this.#unknownClasses) {
-      const to = classes.to[of]!;
-      if (classes.kind[of] === WRITE) this.#writers[to] = of;
+    for (const classNumber of this.#unknownClasses) {
+      const to = classes.to[classNumber]!;
+      if (classes.kind[classNumber] === WRITE) this.#writers[to] = classNumber;
       this.#lastFailedCasReturn = Math.max(this.#lastFailedCasReturn, horizon.lastRejectOf(to));
     }
     let knownAttempts = false;
@@ -104,10 +104,10 @@ export class Branches {
     }
     this.#knownAttempts = knownAttempts;
     // Iterate backward, so that each linked list, which starts with the class added last, is in ascending order.
-    for (let of = classes.size - 1; of >= 0; of--) {
-      if (classes.kind[of] !== UNKNOWN_CAS) continue;
-      this.#casByNewState.add(classes.to[of]!, of);
-      this.#casByExpectedState.add(classes.from[of]!, of);
+    for (let classNumber = classes.size - 1; classNumber >= 0; classNumber--) {
+      if (classes.kind[classNumber] !== UNKNOWN_CAS) continue;
+      this.#casByNewState.add(classes.to[classNumber]!, classNumber);
+      this.#casByExpectedState.add(classes.from[classNumber]!, classNumber);
     }
   }
 
@@ -125,21 +125,21 @@ export class Branches {
     const comesAgain = this.#lookahead.canStateRecur();
     if (!comesAgain && this.#lookahead.isDeadEnd()) return;
     this.#gatherChoices();
-    let kept = 0;
+    let keptCount = 0;
     for (let i = 0; i < this.count; i++) {
       const choice = this.choices[i]!;
       if ((comesAgain && choice !== CHOICE_ALREADY_LINEARIZED) || this.#lookahead.permitsChoice(choice))
-        this.choices[kept++] = choice;
+        this.choices[keptCount++] = choice;
     }
-    this.count = kept;
+    this.count = keptCount;
   }
 
   #gatherChoices(): void {
     const position = this.#position;
     const { classes, classOf, slotOf } = this.#problem;
     const operation = position.deadline;
-    const of = classOf[operation]!;
-    const kind = classes.kind[of]!;
+    const classNumber = classOf[operation]!;
+    const kind = classes.kind[classNumber]!;
     const slot = slotOf[operation]!;
     const hidden = hasSlot(position.maybeDone, slot);
     const result = hasSlot(position.readOnlySlots, slot) ? NO_STATE : position.resultOf(CHOICE_LINEARIZE_NOW);
@@ -160,7 +160,7 @@ export class Branches {
     const { horizon, hasOpaqueOperations } = this.#problem;
     const { state, event } = this.#position;
     if (kind !== WRITE || hasOpaqueOperations) {
-      const seen = kind === UPDATE && horizon.lastOf(result) > event;
+      const seen = kind === UPDATE && horizon.lastObservingReturnOf(result) > event;
       if (seen && result !== state) this.#add(CHOICE_LINEARIZE_NOW, PRIORITY_RETURNING_OPERATION);
       this.#add(CHOICE_ALREADY_LINEARIZED, PRIORITY_LAST);
       if (!seen && result !== NO_STATE && result !== state)
@@ -169,8 +169,8 @@ export class Branches {
       // now is not a separate choice.
       return kind !== CAS;
     }
-    const dead = horizon.lastOf(result) <= event;
-    if (result === state || (dead && horizon.lastOf(state) <= event)) {
+    const dead = horizon.lastObservingReturnOf(result) <= event;
+    if (result === state || (dead && horizon.lastObservingReturnOf(state) <= event)) {
       // Apply the write now: it leads to the same or an equivalent state, and can overwrite more pending operations.
       this.#add(CHOICE_LINEARIZE_NOW, PRIORITY_RETURNING_OPERATION);
       return true;
@@ -195,7 +195,8 @@ export class Branches {
     if (this.#updates || this.#knownAttempts || this.#lastFailedCasReturn > event) return false;
     if (horizon.lastRejectOf(position.state) > event) return false;
     for (let w = 0; w < position.wordCount; w++) {
-      const open = (position.alwaysLegalSlots[w]! | position.conditionalSlots[w]!) & ~position.done[w]!;
+      const open =
+        (position.alwaysLegalSlots[w]! | position.conditionalSlots[w]!) & ~position.linearizedSlots[w]!;
       for (let left = open; left !== 0; left &= left - 1) {
         const operation = position.operationBySlot[lowestSlot(w, left)]!;
         if (operation === position.deadline) continue;
@@ -219,16 +220,17 @@ export class Branches {
     if (hasOpaqueOperations) return;
     for (let w = 0; w < position.wordCount; w++) {
       for (
-        let left = (position.readOnlySlots[w]! | position.conditionalSlots[w]!) & ~position.done[w]!;
+        let left =
+          (position.readOnlySlots[w]! | position.conditionalSlots[w]!) & ~position.linearizedSlots[w]!;
         left !== 0;
         left &= left - 1
       ) {
         const operation = position.operationBySlot[lowestSlot(w, left)]!;
-        const of = classOf[operation]!;
-        if (classes.kind[of] === FAILED_CAS) this.#isAnyStateUseful = true;
+        const classNumber = classOf[operation]!;
+        if (classes.kind[classNumber] === FAILED_CAS) this.#isAnyStateUseful = true;
         else {
-          this.#addAwaitedState(classes.from[of]!, returnedAt[operation]!);
-          this.#addTargetState(classes.from[of]!);
+          this.#addAwaitedState(classes.from[classNumber]!, returnedAt[operation]!);
+          this.#addTargetState(classes.from[classNumber]!);
         }
       }
     }
@@ -236,10 +238,14 @@ export class Branches {
     // worth reaching too.
     const attempts = this.#casByNewState;
     for (let i = 0; i < this.#targetCount; i++) {
-      for (let of = attempts.first(this.#targets[i]!); of >= 0; of = attempts.next(of)) {
-        const from = classes.from[of]!;
+      for (
+        let classNumber = attempts.firstClass(this.#targets[i]!);
+        classNumber >= 0;
+        classNumber = attempts.nextClass(classNumber)
+      ) {
+        const from = classes.from[classNumber]!;
         if (this.#targetRoundByState[from] === this.#round) continue;
-        if (this.#knownAttempts || this.#hasAvailableUnknown(of)) this.#addTargetState(from);
+        if (this.#knownAttempts || this.#hasAvailableUnknown(classNumber)) this.#addTargetState(from);
       }
     }
   }
@@ -269,10 +275,13 @@ export class Branches {
     if (!this.#updates) return this.#targetRoundByState[state] === this.#round;
     const { horizon } = this.#problem;
     const { event } = this.#position;
-    const last = horizon.lastOf(state);
+    const last = horizon.lastObservingReturnOf(state);
     // A state is useful if a pending operation observes it, directly or after appends. If the returning operation is
     // like an append, a later operation that observes the state counts too.
-    return (last >= event && horizon.firstOf(state) < event) || (deadlineKind === UPDATE && last > event);
+    return (
+      (last >= event && horizon.firstObservingCallOf(state) < event) ||
+      (deadlineKind === UPDATE && last > event)
+    );
   }
 
   #addSlots(deadlineSlot: number): void {
@@ -280,7 +289,8 @@ export class Branches {
     const position = this.#position;
     const deadlineKind = classes.kind[classOf[position.deadline]!]!;
     for (let w = 0; w < position.wordCount; w++) {
-      const open = (position.alwaysLegalSlots[w]! | position.conditionalSlots[w]!) & ~position.done[w]!;
+      const open =
+        (position.alwaysLegalSlots[w]! | position.conditionalSlots[w]!) & ~position.linearizedSlots[w]!;
       for (let left = open; left !== 0; left &= left - 1) {
         const slot = lowestSlot(w, left);
         if (slot === deadlineSlot) continue;
@@ -303,16 +313,19 @@ export class Branches {
     let deadWrite = false;
     let deadUpdate = false;
     let deadAttempt = false;
-    for (const of of this.#unknownClasses) {
-      const kind = classes.kind[of]!;
-      if (calledCounts[of] === usedCounts[of] || (kind === UNKNOWN_CAS && classes.from[of] !== state))
+    for (const classNumber of this.#unknownClasses) {
+      const kind = classes.kind[classNumber]!;
+      if (
+        calledCounts[classNumber] === usedCounts[classNumber] ||
+        (kind === UNKNOWN_CAS && classes.from[classNumber] !== state)
+      )
         continue;
-      const choice = FIRST_SLOT_CHOICE + slots + of;
-      if (kind === WRITE && classes.to[of] === state) {
+      const choice = FIRST_SLOT_CHOICE + slots + classNumber;
+      if (kind === WRITE && classes.to[classNumber] === state) {
         if (this.#isWorthOverwriting(-1, -1)) this.#add(choice, this.#rankOf(state));
         continue;
       }
-      const { first, last } = observedRanges.get(of)!;
+      const { first, last } = observedRanges.get(classNumber)!;
       // This class leads only to states that no operation observes, so trying one such class of each kind is enough.
       const dead = !hasOpaqueOperations && last < event;
       if (
@@ -349,16 +362,24 @@ export class Branches {
         this.#add(FIRST_SLOT_CHOICE + slots + writer, this.#rankOf(target));
     }
     const attempts = this.#casByExpectedState;
-    for (let of = attempts.first(state); of >= 0; of = attempts.next(of)) {
-      const to = classes.to[of]!;
-      if (to !== state && this.#targetRoundByState[to] === this.#round && this.#hasAvailableUnknown(of))
-        this.#add(FIRST_SLOT_CHOICE + slots + of, this.#rankOf(to));
+    for (
+      let classNumber = attempts.firstClass(state);
+      classNumber >= 0;
+      classNumber = attempts.nextClass(classNumber)
+    ) {
+      const to = classes.to[classNumber]!;
+      if (
+        to !== state &&
+        this.#targetRoundByState[to] === this.#round &&
+        this.#hasAvailableUnknown(classNumber)
+      )
+        this.#add(FIRST_SLOT_CHOICE + slots + classNumber, this.#rankOf(to));
     }
   }
 
   /** Returns whether the class has an operation of unknown outcome that was called and has not been linearized. */
-  #hasAvailableUnknown(of: number): boolean {
-    return this.#position.calledCounts[of]! > this.#position.usedCounts[of]!;
+  #hasAvailableUnknown(classNumber: number): boolean {
+    return this.#position.calledCounts[classNumber]! > this.#position.usedCounts[classNumber]!;
   }
 
   /**
@@ -369,25 +390,33 @@ export class Branches {
   #isWorthOverwriting(slot: number, deadlineSlot: number): boolean {
     const position = this.#position;
     const { classes, classOf, hasOpaqueOperations, slotOf } = this.#problem;
-    const except = deadlineSlot < 0 ? slotOf[position.deadline]! : deadlineSlot;
-    let more = false;
-    for (let w = 0; w < position.wordCount && !more; w++) {
-      const open = position.alwaysLegalSlots[w]! & ~position.done[w]! & ~position.maybeDone[w]!;
-      for (let left = open; left !== 0 && !more; left &= left - 1) {
+    const excludedSlot = deadlineSlot < 0 ? slotOf[position.deadline]! : deadlineSlot;
+    let hasMore = false;
+    for (let w = 0; w < position.wordCount && !hasMore; w++) {
+      const open = position.alwaysLegalSlots[w]! & ~position.linearizedSlots[w]! & ~position.maybeDone[w]!;
+      for (let left = open; left !== 0 && !hasMore; left &= left - 1) {
         const other = lowestSlot(w, left);
-        more = other !== slot && other !== except;
+        hasMore = other !== slot && other !== excludedSlot;
       }
     }
-    if (!more || hasOpaqueOperations || this.#updates) return more;
+    if (!hasMore || hasOpaqueOperations || this.#updates) return hasMore;
     for (let w = 0; w < position.wordCount; w++) {
-      for (let left = position.conditionalSlots[w]! & ~position.done[w]!; left !== 0; left &= left - 1) {
+      for (
+        let left = position.conditionalSlots[w]! & ~position.linearizedSlots[w]!;
+        left !== 0;
+        left &= left - 1
+      ) {
         if (classes.from[classOf[position.operationBySlot[lowestSlot(w, left)]!]!] === position.state)
           return true;
       }
     }
     const attempts = this.#casByExpectedState;
-    for (let of = attempts.first(position.state); of >= 0; of = attempts.next(of)) {
-      if (this.#knownAttempts || this.#hasAvailableUnknown(of)) return true;
+    for (
+      let classNumber = attempts.firstClass(position.state);
+      classNumber >= 0;
+      classNumber = attempts.nextClass(classNumber)
+    ) {
+      if (this.#knownAttempts || this.#hasAvailableUnknown(classNumber)) return true;
     }
     return false;
   }
@@ -406,24 +435,24 @@ export class Branches {
 /** Linked lists of classes by state, stored in two arrays to avoid allocating a list per state. */
 class ClassLists {
   readonly #heads: Int32Array;
-  readonly #next: Int32Array;
+  readonly #successors: Int32Array;
 
   constructor(states: number, classes: number) {
     this.#heads = new Int32Array(states).fill(NO_INDEX);
-    this.#next = new Int32Array(classes).fill(NO_INDEX);
+    this.#successors = new Int32Array(classes).fill(NO_INDEX);
   }
 
-  add(state: number, of: number): void {
-    this.#next[of] = this.#heads[state]!;
-    this.#heads[state] = of;
+  add(state: number, classNumber: number): void {
+    this.#successors[classNumber] = this.#heads[state]!;
+    this.#heads[state] = classNumber;
   }
 
-  /** Returns the first class of a state, or a negative number if there is none. `next` is negative at the end. */
-  first(state: number): number {
+  /** Returns the first class of a state, or a negative number if there is none. `nextClass` is negative at the end. */
+  firstClass(state: number): number {
     return this.#heads[state] ?? NO_INDEX;
   }
 
-  next(of: number): number {
-    return this.#next[of]!;
+  nextClass(classNumber: number): number {
+    return this.#successors[classNumber]!;
   }
 }

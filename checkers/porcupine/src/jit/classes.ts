@@ -78,22 +78,22 @@ export class OperationClasses<S, I, O> {
   }
 
   /** The number of the state that the step leads to, or NO_STATE. */
-  result(state: number, of: number): number {
-    switch (this.kind[of]) {
+  result(state: number, classNumber: number): number {
+    switch (this.kind[classNumber]) {
       case NOOP:
         return state;
       case READ:
-        return state === this.from[of] ? state : NO_STATE;
+        return state === this.from[classNumber] ? state : NO_STATE;
       case FAILED_CAS:
-        return state === this.from[of] ? NO_STATE : state;
+        return state === this.from[classNumber] ? NO_STATE : state;
       case WRITE:
-        return this.to[of]!;
+        return this.to[classNumber]!;
       case CAS:
-        return state === this.from[of] ? this.to[of]! : NO_STATE;
+        return state === this.from[classNumber] ? this.to[classNumber]! : NO_STATE;
       case UNKNOWN_CAS:
-        return state === this.from[of] ? this.to[of]! : state;
+        return state === this.from[classNumber] ? this.to[classNumber]! : state;
       default:
-        return this.#applyClass(state, of, true);
+        return this.#applyClass(state, classNumber, true);
     }
   }
 
@@ -101,16 +101,18 @@ export class OperationClasses<S, I, O> {
    * Returns the state after a step, like `result`. If an append-like operation produces a new state, returns `UNNUMBERED_STATE`
    * instead of assigning the state a number.
    */
-  peekResult(state: number, of: number): number {
-    return this.kind[of] === UPDATE ? this.#applyClass(state, of, false) : this.result(state, of);
+  peekResult(state: number, classNumber: number): number {
+    return this.kind[classNumber] === UPDATE
+      ? this.#applyClass(state, classNumber, false)
+      : this.result(state, classNumber);
   }
 
-  #applyClass(state: number, of: number, name: boolean): number {
-    const key = state * this.size + of;
-    const known = this.#results.get(key);
-    if (known !== undefined) return known;
+  #applyClass(state: number, classNumber: number, name: boolean): number {
+    const key = state * this.size + classNumber;
+    const cached = this.#results.get(key);
+    if (cached !== undefined) return cached;
     this.#budget.tick();
-    const { input, output } = this.sampleOperations[of]!; // only classes with a sample operation need the model's `step`
+    const { input, output } = this.sampleOperations[classNumber]!; // only classes with a sample operation need the model's `step`
     const next = this.#model.step(this.#states.get(state), input, output);
     let result: number;
     if (next === ILLEGAL) result = NO_STATE;
@@ -134,8 +136,8 @@ export class OperationClasses<S, I, O> {
 
   #classByKey(kind: number, operation: Operation<I, O>, shows: ((state: S) => boolean) | undefined): number {
     const key = `${kind} ${this.#keys.intern(operation.input)} ${this.#keys.intern(operation.output)}`;
-    const known = this.#byKey.get(key);
-    if (known !== undefined) return known;
+    const existing = this.#byKey.get(key);
+    if (existing !== undefined) return existing;
     const id = this.#createClass(kind, NONE, NONE, operation, shows);
     this.#byKey.set(key, id);
     return id;
@@ -143,8 +145,8 @@ export class OperationClasses<S, I, O> {
 
   #add(kind: number, from: number, to: number, operation: Operation<I, O> | undefined): number {
     const slot = this.#slotOf(kind, from, to);
-    const known = this.#byStates[slot]!;
-    if (known > 0) return known - 1;
+    const existing = this.#byStates[slot]!;
+    if (existing > 0) return existing - 1;
     const id = this.#createClass(kind, from, to, operation, undefined);
     this.#byStates[slot] = id + 1;
     if (2 * ++this.#tableEntryCount > this.#byStates.length) this.#grow();
@@ -155,16 +157,22 @@ export class OperationClasses<S, I, O> {
   #slotOf(kind: number, from: number, to: number): number {
     const mask = this.#byStates.length - 1;
     for (let slot = hash(kind, from, to) & mask; ; slot = (slot + 1) & mask) {
-      const of = this.#byStates[slot]! - 1;
-      if (of < 0 || (this.from[of] === from && this.to[of] === to && this.kind[of] === kind)) return slot;
+      const classNumber = this.#byStates[slot]! - 1;
+      if (
+        classNumber < 0 ||
+        (this.from[classNumber] === from && this.to[classNumber] === to && this.kind[classNumber] === kind)
+      )
+        return slot;
     }
   }
 
   #grow(): void {
     const old = this.#byStates;
     this.#byStates = new Int32Array(2 * old.length);
-    for (const of of old) {
-      if (of > 0) this.#byStates[this.#slotOf(this.kind[of - 1]!, this.from[of - 1]!, this.to[of - 1]!)] = of;
+    for (const entry of old) {
+      if (entry > 0)
+        this.#byStates[this.#slotOf(this.kind[entry - 1]!, this.from[entry - 1]!, this.to[entry - 1]!)] =
+          entry;
     }
   }
 

@@ -44,10 +44,15 @@ export interface SearchProblem {
     'kind' | 'from' | 'to' | 'size' | 'bytes' | 'result' | 'peekResult'
   >;
   readonly states: Pick<StateTable<unknown>, 'size'>;
-  readonly initial: number;
+  readonly initialState: number;
   readonly horizon: Pick<
     ObservationHorizon<unknown, unknown, unknown>,
-    'lastOf' | 'firstOf' | 'lastRejectOf' | 'latestReject' | 'updates' | 'parentOf'
+    | 'lastObservingReturnOf'
+    | 'firstObservingCallOf'
+    | 'lastRejectOf'
+    | 'latestReject'
+    | 'updates'
+    | 'parentOf'
   >;
   readonly demand: StateDemand;
   /**
@@ -89,7 +94,7 @@ export function compile<S, I, O>(
 ): CompiledProblem<S, I, O> {
   const states = new StateTable<S>(model);
   const classes = new OperationClasses<S, I, O>(model, states, budget, hints);
-  const initial = states.intern(model.init());
+  const initialState = states.intern(model.init());
   const columns = columnsFor(operations.length);
   const { positions, classOf, call, return: end } = columns;
   for (let i = 0; i < operations.length; i++) {
@@ -101,13 +106,13 @@ export function compile<S, I, O>(
     const isLeftOut = isUnknown(operation) && changesNothing(model, operation);
     classOf[i] = isLeftOut ? NO_CLASS : classes.classify(operation);
   }
-  return buildProblem(model, { operations }, columns, { states, classes, initial }, budget);
+  return buildProblem(model, { operations }, columns, { states, classes, initialState }, budget);
 }
 
 /** Like `compile`, for operations already recorded as rows. Appends are not supported. */
 export function compileRead<S, I, O>(
   model: Model<S, I, O>,
-  { givenOperations, kindOf, from, to, call, return: end, states, initial }: History<S, I, O>,
+  { givenOperations, kindOf, from, to, call, return: end, states, initialState }: History<S, I, O>,
   budget: Budget,
 ): CompiledProblem<S, I, O> {
   const classes = new OperationClasses<S, I, O>(model, states, budget, true);
@@ -121,14 +126,14 @@ export function compileRead<S, I, O>(
     classOf[i] = isLeftOut ? NO_CLASS : classes.classFor(kind, from[i]!, to[i]!, end[i] !== Infinity);
   }
   const columns = { positions, classOf, call, return: end };
-  return buildProblem(model, givenOperations, columns, { states, classes, initial }, budget);
+  return buildProblem(model, givenOperations, columns, { states, classes, initialState }, budget);
 }
 
 function buildProblem<S, I, O>(
   model: Model<S, I, O>,
-  given: PartitionOperations<I, O>,
+  givenOperations: PartitionOperations<I, O>,
   columns: Columns,
-  { states, classes, initial }: Pick<CompiledProblem<S, I, O>, 'states' | 'classes' | 'initial'>,
+  { states, classes, initialState }: Pick<CompiledProblem<S, I, O>, 'states' | 'classes' | 'initialState'>,
   budget: Budget,
 ): CompiledProblem<S, I, O> {
   const telling = inOrderOfCalls(columns);
@@ -144,14 +149,14 @@ function buildProblem<S, I, O>(
   const final = kept === telling ? horizon : new ObservationHorizon(model, states, classes, laid, budget);
   const seenNow = kept === telling ? seen : observedRangesOf(classes, final, kept);
   if (!opaque) mergeUnobservedWrites(kept, seenNow, classes.kind);
-  const demand = new StateDemand(classes, final, states.size, laid, initial);
+  const demand = new StateDemand(classes, final, states.size, laid, initialState);
   return {
-    givenOperations: given,
+    givenOperations,
     positions: kept.positions,
     ...laid,
     classes,
     states,
-    initial,
+    initialState,
     horizon: final,
     demand,
     observedRanges: seenNow,
@@ -167,46 +172,55 @@ function changesNothing<S, I, O>(model: Model<S, I, O>, { input, output }: Opera
 type ObservedRanges = Map<number, { readonly first: number; readonly last: number }>;
 
 function observedRangesOf<S, I, O>(
-  { kind, to, contributionTests: shows }: OperationClasses<S, I, O>,
+  { kind, to, contributionTests }: OperationClasses<S, I, O>,
   horizon: ObservationHorizon<S, I, O>,
   { classOf, return: end }: Columns,
 ): ObservedRanges {
-  const seen: ObservedRanges = new Map();
+  const observedRanges: ObservedRanges = new Map();
   for (let i = 0; i < classOf.length; i++) {
-    const of = classOf[i]!;
-    if (end[i] !== Infinity || seen.has(of)) continue;
-    if (kind[of] === UPDATE) seen.set(of, horizon.observationRange(shows[of] ?? (() => true)));
-    else if (kind[of] === OPAQUE) seen.set(of, { first: -1, last: NEVER_RETURNS });
-    else seen.set(of, { first: horizon.firstOf(to[of]!), last: horizon.lastOf(to[of]!) });
+    const classNumber = classOf[i]!;
+    if (end[i] !== Infinity || observedRanges.has(classNumber)) continue;
+    if (kind[classNumber] === UPDATE)
+      observedRanges.set(
+        classNumber,
+        horizon.observationRange(contributionTests[classNumber] ?? (() => true)),
+      );
+    else if (kind[classNumber] === OPAQUE)
+      observedRanges.set(classNumber, { first: -1, last: NEVER_RETURNS });
+    else
+      observedRanges.set(classNumber, {
+        first: horizon.firstObservingCallOf(to[classNumber]!),
+        last: horizon.lastObservingReturnOf(to[classNumber]!),
+      });
   }
-  return seen;
+  return observedRanges;
 }
 
-function hasUnobservedClass(seen: ObservedRanges): boolean {
-  for (const { last } of seen.values()) if (last < 0) return true;
+function hasUnobservedClass(observedRanges: ObservedRanges): boolean {
+  for (const { last } of observedRanges.values()) if (last < 0) return true;
   return false;
 }
 
 function dropUnobservedOperations(
   columns: Columns,
-  seen: ObservedRanges,
+  observedRanges: ObservedRanges,
   { kind, from }: SearchProblem['classes'],
 ): Columns {
-  if (!hasUnobservedClass(seen)) return columns;
+  if (!hasUnobservedClass(observedRanges)) return columns;
   const { classOf, return: end } = columns;
   let rejects = 0;
   for (let i = 0; i < classOf.length; i++) if (kind[classOf[i]!] === FAILED_CAS) rejects++;
   const stays = new Int32Array(classOf.length);
   let staying = 0;
-  const kept = new Map<number, number>();
+  const keptCounts = new Map<number, number>();
   for (let i = 0; i < classOf.length; i++) {
-    const of = classOf[i]!;
-    if (end[i] === Infinity && seen.get(of)!.last < 0) {
+    const classNumber = classOf[i]!;
+    if (end[i] === Infinity && observedRanges.get(classNumber)!.last < 0) {
       // Group interchangeable operations: any two unobserved writes, any two unobserved append-like operations, or two
       // cas operations of unknown outcome that expect the same state.
-      const alike = kind[of] === UNKNOWN_CAS ? from[of]! : -kind[of]!;
-      const before = kept.get(alike) ?? 0;
-      kept.set(alike, before + 1);
+      const groupKey = kind[classNumber] === UNKNOWN_CAS ? from[classNumber]! : -kind[classNumber]!;
+      const before = keptCounts.get(groupKey) ?? 0;
+      keptCounts.set(groupKey, before + 1);
       if (before >= rejects) continue;
     }
     stays[staying++] = i;
@@ -220,20 +234,21 @@ function dropUnobservedOperations(
  */
 function mergeUnobservedWrites(
   { classOf, return: end }: Columns,
-  seen: ObservedRanges,
+  observedRanges: ObservedRanges,
   kind: readonly number[],
 ): void {
-  if (!hasUnobservedClass(seen)) return;
+  if (!hasUnobservedClass(observedRanges)) return;
   const one = new Map<number, number>();
   for (let i = 0; i < classOf.length; i++) {
-    const of = classOf[i]!;
-    if (end[i] !== Infinity || (kind[of] !== WRITE && kind[of] !== UPDATE)) continue;
-    if (seen.get(of)!.last >= 0) continue;
-    const first = one.get(kind[of]);
-    if (first === undefined) one.set(kind[of], of);
+    const classNumber = classOf[i]!;
+    if (end[i] !== Infinity || (kind[classNumber] !== WRITE && kind[classNumber] !== UPDATE)) continue;
+    if (observedRanges.get(classNumber)!.last >= 0) continue;
+    const first = one.get(kind[classNumber]);
+    if (first === undefined) one.set(kind[classNumber], classNumber);
     else classOf[i] = first;
   }
-  for (const [of, { last }] of seen) {
-    if (last < 0 && (one.get(kind[of]!) ?? of) !== of) seen.delete(of);
+  for (const [classNumber, { last }] of observedRanges) {
+    if (last < 0 && (one.get(kind[classNumber]!) ?? classNumber) !== classNumber)
+      observedRanges.delete(classNumber);
   }
 }

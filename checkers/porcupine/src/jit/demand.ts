@@ -47,20 +47,21 @@ export class StateDemand {
     const source = new Uint8Array(states);
     source[initial] = 1;
     for (let i = 0; i < operations.count; i++) {
-      const of = operations.classOf[i]!;
-      if (kind[of] === READ || kind[of] === CAS) {
-        this.#lastObservingCall[from[of]!] = Math.max(
-          this.#lastObservingCall[from[of]!]!,
+      const classNumber = operations.classOf[i]!;
+      if (kind[classNumber] === READ || kind[classNumber] === CAS) {
+        this.#lastObservingCall[from[classNumber]!] = Math.max(
+          this.#lastObservingCall[from[classNumber]!]!,
           operations.calledAt[i]!,
         );
       }
-      if (kind[of] !== WRITE && kind[of] !== CAS && kind[of] !== UNKNOWN_CAS) continue;
-      source[to[of]!] = 1;
+      if (kind[classNumber] !== WRITE && kind[classNumber] !== CAS && kind[classNumber] !== UNKNOWN_CAS)
+        continue;
+      source[to[classNumber]!] = 1;
       // Skip writes of unknown outcome if the history has no append-like operations: `Foresight` counts those writes
       // itself.
-      if (kind[of] === WRITE && !horizon.updates && operations.slotOf[i]! < 0) continue;
-      direct[to[of]!] = Math.max(direct[to[of]!]!, operations.returnedAt[i]!);
-      this.#supplier[to[of]!] = combineSuppliers(this.#supplier[to[of]!]!, i);
+      if (kind[classNumber] === WRITE && !horizon.updates && operations.slotOf[i]! < 0) continue;
+      direct[to[classNumber]!] = Math.max(direct[to[classNumber]!]!, operations.returnedAt[i]!);
+      this.#supplier[to[classNumber]!] = combineSuppliers(this.#supplier[to[classNumber]!]!, i);
     }
     for (let state = 0; state < states; state++) {
       this.#propagateDemand(state, source);

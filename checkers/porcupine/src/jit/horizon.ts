@@ -59,10 +59,10 @@ export class ObservationHorizon<S, I, O> {
     this.#lineage = classes.kind.includes(UPDATE) ? model.lineage?.bind(model) : undefined;
     this.updates = this.#lineage !== undefined;
     for (let i = 0; i < operations.count; i++) {
-      const of = operations.classOf[i]!;
-      const kind = classes.kind[of];
+      const classNumber = operations.classOf[i]!;
+      const kind = classes.kind[classNumber];
       if (kind !== READ && kind !== FAILED_CAS && kind !== CAS) continue;
-      const state = classes.from[of]!;
+      const state = classes.from[classNumber]!;
       const returned = operations.returnedAt[i]!;
       this.#recordObservation(state, operations.calledAt[i]!, returned);
       if (kind === FAILED_CAS) this.#recordFailedCas(state, returned);
@@ -71,11 +71,11 @@ export class ObservationHorizon<S, I, O> {
   }
 
   /** Returns the event position of the last return of an operation that observes the state, or -1. */
-  lastOf(state: number): number {
+  lastObservingReturnOf(state: number): number {
     return this.lastReturnByState[state] ?? NEVER_OBSERVED;
   }
 
-  firstOf(state: number): number {
+  firstObservingCallOf(state: number): number {
     return this.firstCallByState[state] ?? Infinity;
   }
 
@@ -88,18 +88,18 @@ export class ObservationHorizon<S, I, O> {
     return this.#parent[state] ?? NO_PARENT;
   }
 
-  /** Returns the first call and last return among observers of states matching `of`. `last` is -1 if there are none. */
-  observationRange(of: (state: S) => boolean): { first: number; last: number } {
+  /** Returns the first call and last return among observers of states matching `predicate`. `last` is -1 if there are none. */
+  observationRange(predicate: (state: S) => boolean): { first: number; last: number } {
     const window = { first: Infinity, last: NEVER_OBSERVED };
     for (const state of this.#maximalStates()) {
-      if (!of(this.#states.get(state))) continue;
+      if (!predicate(this.#states.get(state))) continue;
       // An observer of a state also observes the state's ancestors, so the earliest matching ancestor is observed for
       // longest.
       let earliest = state;
-      for (let at = this.parentOf(state); at >= 0 && of(this.#states.get(at)); at = this.parentOf(at))
+      for (let at = this.parentOf(state); at >= 0 && predicate(this.#states.get(at)); at = this.parentOf(at))
         earliest = at;
-      window.first = Math.min(window.first, this.firstOf(earliest));
-      window.last = Math.max(window.last, this.lastOf(earliest));
+      window.first = Math.min(window.first, this.firstObservingCallOf(earliest));
+      window.last = Math.max(window.last, this.lastObservingReturnOf(earliest));
       this.#budget.tick();
     }
     return window;
@@ -110,7 +110,7 @@ export class ObservationHorizon<S, I, O> {
     if (this.#leaves === undefined) {
       const hasChild = new Set(this.#parent);
       this.#leaves = [...this.lastReturnByState.keys()].filter(
-        (state) => this.lastOf(state) !== NEVER_OBSERVED && !hasChild.has(state),
+        (state) => this.lastObservingReturnOf(state) !== NEVER_OBSERVED && !hasChild.has(state),
       );
     }
     return this.#leaves;
@@ -122,9 +122,9 @@ export class ObservationHorizon<S, I, O> {
     for (let at = state; at !== NO_PARENT; at = this.#parent[at] ?? NO_PARENT) {
       // An observer of a state also observes the state's ancestors. If this state's interval already covers the
       // observer, so do theirs.
-      if (this.firstOf(at) <= called && this.lastOf(at) >= returned) return;
-      this.firstCallByState[at] = Math.min(this.firstOf(at), called);
-      this.lastReturnByState[at] = Math.max(this.lastOf(at), returned);
+      if (this.firstObservingCallOf(at) <= called && this.lastObservingReturnOf(at) >= returned) return;
+      this.firstCallByState[at] = Math.min(this.firstObservingCallOf(at), called);
+      this.lastReturnByState[at] = Math.max(this.lastObservingReturnOf(at), returned);
       this.#budget.tick();
     }
   }
@@ -160,16 +160,22 @@ export class ObservationHorizon<S, I, O> {
   }
 
   #propagateThroughUnknownCas(classes: OperationClasses<S, I, O>): void {
-    const attempts = [...classes.kind.keys()].filter((of) => classes.kind[of] === UNKNOWN_CAS);
-    for (let news = true; news;) {
-      news = false;
-      for (const of of attempts) {
-        const from = classes.from[of]!;
-        const to = classes.to[of]!;
-        if (this.lastOf(to) === NEVER_OBSERVED) continue;
-        if (this.firstOf(from) <= this.firstOf(to) && this.lastOf(from) >= this.lastOf(to)) continue;
-        this.#recordObservation(from, this.firstOf(to), this.lastOf(to));
-        news = true;
+    const attempts = [...classes.kind.keys()].filter(
+      (classNumber) => classes.kind[classNumber] === UNKNOWN_CAS,
+    );
+    for (let hasChanged = true; hasChanged;) {
+      hasChanged = false;
+      for (const classNumber of attempts) {
+        const from = classes.from[classNumber]!;
+        const to = classes.to[classNumber]!;
+        if (this.lastObservingReturnOf(to) === NEVER_OBSERVED) continue;
+        if (
+          this.firstObservingCallOf(from) <= this.firstObservingCallOf(to) &&
+          this.lastObservingReturnOf(from) >= this.lastObservingReturnOf(to)
+        )
+          continue;
+        this.#recordObservation(from, this.firstObservingCallOf(to), this.lastObservingReturnOf(to));
+        hasChanged = true;
       }
     }
   }

@@ -16,11 +16,11 @@ import { linearize } from './witness.ts';
 /** Creates the algorithm. `read` returns the numeric history, if the operations were already recorded as rows. */
 export function jit<S, I, O>(
   model: Model<S, I, O>,
-  given: PartitionOperations<I, O>,
+  givenOperations: PartitionOperations<I, O>,
   budget: Budget,
   read?: () => HistoryOrUndecided<S, I, O>,
 ): Algorithm {
-  return new Jit(model, given, budget, read);
+  return new Jit(model, givenOperations, budget, read);
 }
 
 class Jit<S, I, O> implements Algorithm {
@@ -33,12 +33,12 @@ class Jit<S, I, O> implements Algorithm {
 
   constructor(
     model: Model<S, I, O>,
-    given: PartitionOperations<I, O>,
+    givenOperations: PartitionOperations<I, O>,
     budget: Budget,
     read: (() => HistoryOrUndecided<S, I, O>) | undefined,
   ) {
     this.#model = model;
-    this.#givenOperations = given;
+    this.#givenOperations = givenOperations;
     this.#budget = budget;
     this.#readHistory = read;
   }
@@ -53,17 +53,23 @@ class Jit<S, I, O> implements Algorithm {
     if (!this.#search.run()) return { kind: 'invalid' };
     const order = positionsOf(compiled, this.#search.choices);
     const isRead = history !== undefined && history.givenOperations === this.#givenOperations;
-    const course = isRead ? { order, columns: history, initial: history.initial } : undefined;
-    return new LazyLinearization(() => idsOf(compiled, order), course);
+    const rowLinearization = isRead
+      ? { order, columns: history, initialState: history.initialState }
+      : undefined;
+    return new LazyLinearization(() => idsOf(compiled, order), rowLinearization);
   }
 
   progress(): Progress {
-    if (!this.#compiledProblem || !this.#search) return { explained: 0, longest: [] };
-    let explained = 0;
-    for (let e = 0; e < this.#search.furthest; e++) explained += this.#compiledProblem.events[e]! & 1;
-    const tries = triesById(this.#compiledProblem, this.#search.tries);
-    const longest = idsOf(this.#compiledProblem, positionsOf(this.#compiledProblem, this.#search.longest));
-    return { explained, longest, tries };
+    if (!this.#compiledProblem || !this.#search) return { explainedCount: 0, longestLinearization: [] };
+    let explainedCount = 0;
+    for (let e = 0; e < this.#search.furthestEvent; e++)
+      explainedCount += this.#compiledProblem.events[e]! & 1;
+    const attemptCounts = triesById(this.#compiledProblem, this.#search.attemptCounts);
+    const longestLinearization = idsOf(
+      this.#compiledProblem,
+      positionsOf(this.#compiledProblem, this.#search.longestPath),
+    );
+    return { explainedCount, longestLinearization, attemptCounts };
   }
 
   /**
@@ -81,23 +87,24 @@ class Jit<S, I, O> implements Algorithm {
  * the group's first operation.
  */
 function triesById<S, I, O>(
-  compiled: CompiledProblem<S, I, O>,
+  compiledProblem: CompiledProblem<S, I, O>,
   tries: Float64Array,
 ): ReadonlyMap<number, number> {
-  const { classOf } = compiled;
+  const { classOf } = compiledProblem;
   const first = new Map<number, number>();
-  keptOperations(compiled).forEach((operation, i) => {
-    const of = classOf[i]!;
-    if (isUnknown(operation) && tries[of]! > 0 && !first.has(of)) first.set(of, operation.id);
+  keptOperations(compiledProblem).forEach((operation, i) => {
+    const classNumber = classOf[i]!;
+    if (isUnknown(operation) && tries[classNumber]! > 0 && !first.has(classNumber))
+      first.set(classNumber, operation.id);
   });
-  return new Map([...first].map(([of, id]) => [id, tries[of]!]));
+  return new Map([...first].map(([classNumber, id]) => [id, tries[classNumber]!]));
 }
 
 /** Returns the indices in `givenOperations` of the operations, in linearization order. */
-function positionsOf<S, I, O>(compiled: CompiledProblem<S, I, O>, choices: Int32Array): Int32Array {
-  const { order } = linearize(compiled, choices);
+function positionsOf<S, I, O>(compiledProblem: CompiledProblem<S, I, O>, choices: Int32Array): Int32Array {
+  const { order } = linearize(compiledProblem, choices);
   // Map in place, because `Int32Array.from` takes as long as the search.
-  for (let i = 0; i < order.length; i++) order[i] = compiled.positions[order[i]!]!;
+  for (let i = 0; i < order.length; i++) order[i] = compiledProblem.positions[order[i]!]!;
   return order;
 }
 

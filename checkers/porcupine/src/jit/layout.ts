@@ -91,10 +91,10 @@ export function layOut({ classOf, call, return: end }: Columns): Layout {
       if (end[called] !== Infinity) slotOf[called] = free.pop() ?? slots++;
       called++;
     } else {
-      const back = returns[returned++]!;
-      events[e] = back * 2 + 1;
-      returnedAt[back] = e;
-      free.push(slotOf[back]!);
+      const returningOperation = returns[returned++]!;
+      events[e] = returningOperation * 2 + 1;
+      returnedAt[returningOperation] = e;
+      free.push(slotOf[returningOperation]!);
     }
   }
   return { events, classOf, slotOf, slots, count, calledAt, returnedAt };

@@ -29,11 +29,11 @@ export class Lookahead {
     this.#writers = new Int32Array(states.size).fill(NO_INDEX);
     this.#writes = new Int32Array(states.size);
     for (let operation = 0; operation < classOf.length; operation++) {
-      const of = classOf[operation]!;
-      if (slotOf[operation]! >= 0 || classes.kind[of] !== WRITE) continue;
-      const to = classes.to[of]!;
+      const classNumber = classOf[operation]!;
+      if (slotOf[operation]! >= 0 || classes.kind[classNumber] !== WRITE) continue;
+      const to = classes.to[classNumber]!;
       // All writes of the same state belong to one class.
-      this.#writers[to] = of;
+      this.#writers[to] = classNumber;
       this.#writes[to]!++;
     }
   }
@@ -55,9 +55,10 @@ export class Lookahead {
     if (choice >= FIRST_SLOT_CHOICE + slots)
       return this.#mayLeaveState(choice, classes.kind[choice - FIRST_SLOT_CHOICE - slots]!, -1);
     const slot = choice < FIRST_SLOT_CHOICE ? slotOf[position.deadline]! : choice - FIRST_SLOT_CHOICE;
-    const of = classOf[position.operationBySlot[slot]!]!;
-    if (choice !== CHOICE_ALREADY_LINEARIZED) return this.#mayLeaveState(choice, classes.kind[of]!, slot);
-    return classes.kind[of] !== WRITE || this.#mayHaveTakenEffectEarlier(classes.to[of]!);
+    const classNumber = classOf[position.operationBySlot[slot]!]!;
+    if (choice !== CHOICE_ALREADY_LINEARIZED)
+      return this.#mayLeaveState(choice, classes.kind[classNumber]!, slot);
+    return classes.kind[classNumber] !== WRITE || this.#mayHaveTakenEffectEarlier(classes.to[classNumber]!);
   }
 
   /**
@@ -76,7 +77,11 @@ export class Lookahead {
     const called = demand.lastObservingCall(state);
     for (let w = 0; w < position.wordCount; w++) {
       const open = position.readOnlySlots[w]! | position.alwaysLegalSlots[w]! | position.conditionalSlots[w]!;
-      for (let left = open & ~position.done[w]! & ~position.maybeDone[w]!; left !== 0; left &= left - 1) {
+      for (
+        let left = open & ~position.linearizedSlots[w]! & ~position.maybeDone[w]!;
+        left !== 0;
+        left &= left - 1
+      ) {
         const operation = position.operationBySlot[lowestSlot(w, left)]!;
         if (returnedAt[operation]! >= due) continue;
         if (returnedAt[operation]! < called) return true;
@@ -123,8 +128,12 @@ export class Lookahead {
     if (!demand.isExhausted(state, event)) {
       const supplier = demand.supplierOf(state);
       const slot = supplier < 0 ? -1 : slotOf[supplier]!;
-      const { operationBySlot, done } = this.#position;
-      if (slot < 0 || operationBySlot[slot] !== supplier || (done[slot >> 5]! & (1 << (slot & 31))) === 0)
+      const { operationBySlot, linearizedSlots } = this.#position;
+      if (
+        slot < 0 ||
+        operationBySlot[slot] !== supplier ||
+        (linearizedSlots[slot >> 5]! & (1 << (slot & 31))) === 0
+      )
         return false;
     }
     return !this.#isWrittenAgain(state);
@@ -136,20 +145,20 @@ export class Lookahead {
     return writer !== NO_INDEX && this.#position.usedCounts[writer]! < this.#writes[state]!;
   }
 
-  /** Returns whether a pending operation, other than the one in slot `except`, is legal only in this state. */
-  #isRequiredByPending(state: number, except: number): boolean {
+  /** Returns whether a pending operation, other than the one in slot `excludedSlot`, is legal only in this state. */
+  #isRequiredByPending(state: number, excludedSlot: number): boolean {
     const position = this.#position;
     const { classes, classOf } = this.#problem;
     for (let w = 0; w < position.wordCount; w++) {
       const undone =
         (position.readOnlySlots[w]! | position.conditionalSlots[w]!) &
-        ~position.done[w]! &
+        ~position.linearizedSlots[w]! &
         ~position.maybeDone[w]!;
       for (let left = undone; left !== 0; left &= left - 1) {
         const slot = lowestSlot(w, left);
-        const of = classOf[position.operationBySlot[slot]!]!;
-        if (slot === except || classes.from[of] !== state) continue;
-        if (classes.kind[of] === READ || classes.kind[of] === CAS) return true;
+        const classNumber = classOf[position.operationBySlot[slot]!]!;
+        if (slot === excludedSlot || classes.from[classNumber] !== state) continue;
+        if (classes.kind[classNumber] === READ || classes.kind[classNumber] === CAS) return true;
       }
     }
     return false;

@@ -48,9 +48,9 @@ export class Memo {
   covers(
     e: number,
     state: number,
-    spent: number,
+    usedUnknownsSetId: number,
     done: Int32Array,
-    either: Int32Array,
+    maybeDone: Int32Array,
     pure: Int32Array,
   ): boolean {
     const entries = this.#entries;
@@ -59,29 +59,36 @@ export class Memo {
     for (let at = this.#bucketHeads[head]!; at >= 0 && left > 0; at = entries[at + 3]!, left--) {
       if (entries[at] !== e || entries[at + 1] !== state) continue;
       if (
-        this.#coversConfiguration(at, done, either, pure) &&
-        this.#multisetTable.isSubset(entries[at + 2]!, spent)
+        this.#coversConfiguration(at, done, maybeDone, pure) &&
+        this.#multisetTable.isSubset(entries[at + 2]!, usedUnknownsSetId)
       )
         return true;
     }
-    this.#add(head, e, state, spent, done, either);
+    this.#add(head, e, state, usedUnknownsSetId, done, maybeDone);
     return false;
   }
 
-  #coversConfiguration(at: number, done: Int32Array, either: Int32Array, pure: Int32Array): boolean {
+  #coversConfiguration(at: number, done: Int32Array, maybeDone: Int32Array, pure: Int32Array): boolean {
     const entries = this.#entries;
     const d = at + HEADER_SIZE;
     const k = d + this.#wordsPerSet;
     for (let w = 0; w < this.#wordsPerSet; w++) {
       const hisDone = entries[d + w]!;
-      const differs = (hisDone ^ done[w]!) | either[w]!;
+      const differs = (hisDone ^ done[w]!) | maybeDone[w]!;
       if ((~pure[w]! & ~entries[k + w]! & differs) !== 0 || (pure[w]! & done[w]! & ~hisDone) !== 0)
         return false;
     }
     return true;
   }
 
-  #add(head: number, e: number, state: number, spent: number, done: Int32Array, either: Int32Array): void {
+  #add(
+    head: number,
+    e: number,
+    state: number,
+    usedUnknownsSetId: number,
+    done: Int32Array,
+    maybeDone: Int32Array,
+  ): void {
     if (this.#usedLength + this.#entrySize > this.#entries.length) {
       const larger = new Int32Array(this.#entries.length * 2);
       larger.set(this.#entries);
@@ -91,12 +98,12 @@ export class Memo {
     this.#usedLength += this.#entrySize;
     this.#entries[at] = e;
     this.#entries[at + 1] = state;
-    this.#entries[at + 2] = spent;
+    this.#entries[at + 2] = usedUnknownsSetId;
     this.#entries[at + 3] = this.#bucketHeads[head]!;
     // For one or two words, a loop is faster than `set`.
     for (let w = 0, to = at + HEADER_SIZE; w < this.#wordsPerSet; w++, to++) {
       this.#entries[to] = done[w]!;
-      this.#entries[to + this.#wordsPerSet] = either[w]!;
+      this.#entries[to + this.#wordsPerSet] = maybeDone[w]!;
     }
     this.#bucketHeads[head] = at;
     if (++this.#count > this.#bucketHeads.length) this.#rehash();

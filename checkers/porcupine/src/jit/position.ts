@@ -1,7 +1,7 @@
 /**
  * The current position of the search: an event, and a configuration just before that event.
  *
- * A configuration consists of a state, the pending operations of known outcome that are linearized (`done`), those that
+ * A configuration consists of a state, the pending operations of known outcome that are linearized (`linearizedSlots`), those that
  * may count as either linearized or not (`maybeDone`), and the operations of unknown outcome used so far
  * (`usedUnknownsSetId`). It represents all concrete configurations obtained by resolving `maybeDone`. These rules keep that
  * representation exact:
@@ -14,7 +14,7 @@
  *       w(2)    |------|         after w(2) the state is 2, and w(1) may or may not be linearized
  *
  * - A read-only operation is linearized as soon as it is legal. Any order that runs it later could run it here with the
- *   same states, so it joins `done`.
+ *   same states, so it joins `linearizedSlots`.
  */
 import { NO_STATE } from './classes.ts';
 import { UNKNOWN_CAS, CAS, OPAQUE, UPDATE, WRITE } from '../kinds.ts';
@@ -37,7 +37,7 @@ export class Position {
   state: number;
   usedUnknownsSetId = EMPTY_MULTISET;
   readonly wordCount: number;
-  readonly done: Int32Array;
+  readonly linearizedSlots: Int32Array;
   readonly maybeDone: Int32Array;
   /** Bit sets of the pending operations that are read-only (`readOnlySlots`), always legal (`alwaysLegalSlots`), or neither (`conditionalSlots`). */
   readonly readOnlySlots: Int32Array;
@@ -53,9 +53,9 @@ export class Position {
 
   constructor(problem: SearchProblem) {
     this.problem = problem;
-    this.state = problem.initial;
+    this.state = problem.initialState;
     this.wordCount = Math.ceil(problem.slots / 32);
-    this.done = new Int32Array(this.wordCount);
+    this.linearizedSlots = new Int32Array(this.wordCount);
     this.maybeDone = new Int32Array(this.wordCount);
     this.readOnlySlots = new Int32Array(this.wordCount);
     this.alwaysLegalSlots = new Int32Array(this.wordCount);
@@ -81,7 +81,7 @@ export class Position {
         if (slot < 0) this.calledCounts[classOf[operation]!]!++;
         else this.#applyCall(operation, slot);
       } else {
-        if ((this.done[slot >> 5]! & (1 << (slot & 31))) === 0) return true;
+        if ((this.linearizedSlots[slot >> 5]! & (1 << (slot & 31))) === 0) return true;
         this.#vacateSlot(slot);
       }
     }
@@ -104,14 +104,14 @@ export class Position {
     this.maybeDone[word] = this.maybeDone[word]! & ~(1 << (slot & 31));
     if (choice < FIRST_SLOT_CHOICE + slots) {
       const other = choice - FIRST_SLOT_CHOICE;
-      this.done[other >> 5]! |= 1 << (other & 31);
+      this.linearizedSlots[other >> 5]! |= 1 << (other & 31);
       this.maybeDone[other >> 5]! &= ~(1 << (other & 31));
       this.#linearize(classOf[this.operationBySlot[other]!]!, slot);
     } else {
-      const of = choice - FIRST_SLOT_CHOICE - slots;
-      this.usedUnknownsSetId = this.multisetTable.withOperation(this.usedUnknownsSetId, of);
-      this.usedCounts[of]!++;
-      this.#linearize(of, slot);
+      const classNumber = choice - FIRST_SLOT_CHOICE - slots;
+      this.usedUnknownsSetId = this.multisetTable.withOperation(this.usedUnknownsSetId, classNumber);
+      this.usedCounts[classNumber]!++;
+      this.#linearize(classNumber, slot);
     }
   }
 
@@ -130,8 +130,8 @@ export class Position {
 
   /** When backtracking, releases the unknown-outcome operation that a choice used. The caller restores the rest. */
   releaseUnknown(choice: number): void {
-    const of = choice - FIRST_SLOT_CHOICE - this.problem.slots;
-    if (of >= 0) this.usedCounts[of]!--;
+    const classNumber = choice - FIRST_SLOT_CHOICE - this.problem.slots;
+    if (classNumber >= 0) this.usedCounts[classNumber]!--;
   }
 
   /** Rewinds to an earlier event. The caller restores the configuration. */
@@ -154,20 +154,22 @@ export class Position {
     const { classes, classOf } = this.problem;
     const result = classes.peekResult(this.state, classOf[operation]!);
     if ((this.readOnlySlots[word]! & bit) !== 0) {
-      if (result !== NO_STATE) this.done[word]! |= bit;
+      if (result !== NO_STATE) this.linearizedSlots[word]! |= bit;
     } else if (result === this.state) this.maybeDone[word]! |= bit;
   }
 
-  #linearize(of: number, deadlineSlot: number): void {
+  #linearize(classNumber: number, deadlineSlot: number): void {
     const { classes } = this.problem;
-    this.state = classes.result(this.state, of);
-    if (classes.kind[of] === WRITE) this.#markPossiblyOverwritten(deadlineSlot);
+    this.state = classes.result(this.state, classNumber);
+    if (classes.kind[classNumber] === WRITE) this.#markPossiblyOverwritten(deadlineSlot);
     for (let w = 0; w < this.wordCount; w++) {
-      for (let left = this.readOnlySlots[w]! & ~this.done[w]!; left !== 0; left &= left - 1) {
-        if (this.#stateAfterLowestSlot(w, left) !== NO_STATE) this.done[w]! |= left & -left;
+      for (let left = this.readOnlySlots[w]! & ~this.linearizedSlots[w]!; left !== 0; left &= left - 1) {
+        if (this.#stateAfterLowestSlot(w, left) !== NO_STATE) this.linearizedSlots[w]! |= left & -left;
       }
       const open =
-        (this.alwaysLegalSlots[w]! | this.conditionalSlots[w]!) & ~this.done[w]! & ~this.maybeDone[w]!;
+        (this.alwaysLegalSlots[w]! | this.conditionalSlots[w]!) &
+        ~this.linearizedSlots[w]! &
+        ~this.maybeDone[w]!;
       for (let left = open; left !== 0; left &= left - 1) {
         if (this.#stateAfterLowestSlot(w, left) === this.state) this.maybeDone[w]! |= left & -left;
       }
@@ -183,7 +185,7 @@ export class Position {
 
   #markPossiblyOverwritten(deadlineSlot: number): void {
     for (let w = 0; w < this.wordCount; w++)
-      this.maybeDone[w]! |= this.alwaysLegalSlots[w]! & ~this.done[w]! & ~bitOf(w, deadlineSlot);
+      this.maybeDone[w]! |= this.alwaysLegalSlots[w]! & ~this.linearizedSlots[w]! & ~bitOf(w, deadlineSlot);
   }
 
   #occupySlot(operation: number, slot: number): void {
@@ -195,7 +197,7 @@ export class Position {
     const word = slot >> 5;
     const others = ~(1 << (slot & 31));
     this.#slotsOf(this.operationBySlot[slot]!)[word]! &= others;
-    this.done[word]! &= others;
+    this.linearizedSlots[word]! &= others;
     this.maybeDone[word]! &= others;
   }
 

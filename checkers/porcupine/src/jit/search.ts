@@ -34,7 +34,7 @@ export class Search {
   readonly #memo: Memo;
   readonly #choices = new Stack();
   /** Choices not yet tried, by frame. */
-  readonly #pending = new Stack();
+  readonly #untriedChoices = new Stack();
   /** Frame layout: event, state, spent, length of #choices, start in #pending, then `done` and `maybeDone`. */
   readonly #frames = new Stack();
   readonly #frameSize: number;
@@ -49,35 +49,35 @@ export class Search {
   #samples: SearchPath[] = [];
   #hasMoreSamples = false;
   /** For each class, the number of times an operation of unknown outcome was linearized. */
-  readonly tries: Float64Array;
+  readonly attemptCounts: Float64Array;
 
-  constructor(problem: SearchProblem, budget: Budget, sampling = false) {
+  constructor(problem: SearchProblem, budget: Budget, isSampling = false) {
     this.#problem = problem;
     this.#budget = budget;
-    this.#isSampling = sampling;
+    this.#isSampling = isSampling;
     this.#position = new Position(problem);
     this.#branches = new Branches(this.#position);
     this.#memo = new Memo(this.#position.wordCount, this.#position.multisetTable);
     this.#frameSize = FRAME_SIZE + 2 * this.#position.wordCount;
-    this.tries = new Float64Array(problem.classes.size);
+    this.attemptCounts = new Float64Array(problem.classes.size);
   }
 
   /**
    * The furthest event reached. The history before this event is linearizable. After a failed search, the history
    * including this event is not.
    */
-  get furthest(): number {
+  get furthestEvent(): number {
     return Math.max(this.#furthestEvent, this.#position.event);
   }
 
-  /** A path to `furthest`. */
-  get longest(): SearchPath {
+  /** A path to `furthestEvent`. */
+  get longestPath(): SearchPath {
     return this.#position.event > this.#furthestEvent ? this.#choices.copy() : this.#longestPath.copy();
   }
 
-  /** Up to `MAX_SAMPLES` paths to configurations at `furthest`. `more` is true if there were more paths. */
-  get samples(): { readonly ways: readonly SearchPath[]; readonly more: boolean } {
-    return { ways: this.#samples, more: this.#hasMoreSamples };
+  /** Up to `MAX_SAMPLES` paths to configurations at `furthestEvent`. `hasMore` is true if there were more paths. */
+  get samples(): { readonly paths: readonly SearchPath[]; readonly hasMore: boolean } {
+    return { paths: this.#samples, hasMore: this.#hasMoreSamples };
   }
 
   /** The choices of the current path. After success, they describe the linearization. */
@@ -103,8 +103,8 @@ export class Search {
   }
 
   #applyChoice(choice: number): void {
-    const of = choice - FIRST_SLOT_CHOICE - this.#problem.slots;
-    if (of >= 0) this.tries[of]!++;
+    const classNumber = choice - FIRST_SLOT_CHOICE - this.#problem.slots;
+    if (classNumber >= 0) this.attemptCounts[classNumber]!++;
     this.#choices.push(choice);
     this.#position.apply(choice);
   }
@@ -114,27 +114,28 @@ export class Search {
       event,
       state,
       usedUnknownsSetId: spentUnknowns,
-      done,
+      linearizedSlots,
       maybeDone,
-      readOnlySlots: pure,
+      readOnlySlots,
     } = this.#position;
     const { hasOpaqueOperations, horizon } = this.#problem;
-    const known = !hasOpaqueOperations && horizon.lastOf(state) < event ? UNOBSERVED_STATE : state;
-    return this.#memo.covers(event, known, spentUnknowns, done, maybeDone, pure);
+    const memoState =
+      !hasOpaqueOperations && horizon.lastObservingReturnOf(state) < event ? UNOBSERVED_STATE : state;
+    return this.#memo.covers(event, memoState, spentUnknowns, linearizedSlots, maybeDone, readOnlySlots);
   }
 
   #memoize(): void {
-    const { event, state, usedUnknownsSetId: spentUnknowns, done, maybeDone } = this.#position;
+    const { event, state, usedUnknownsSetId: spentUnknowns, linearizedSlots, maybeDone } = this.#position;
     const frames = this.#frames;
     frames.push(event);
     frames.push(state);
     frames.push(spentUnknowns);
     frames.push(this.#choices.length);
-    frames.push(this.#pending.length);
-    for (let w = 0; w < done.length; w++) frames.push(done[w]!);
+    frames.push(this.#untriedChoices.length);
+    for (let w = 0; w < linearizedSlots.length; w++) frames.push(linearizedSlots[w]!);
     for (let w = 0; w < maybeDone.length; w++) frames.push(maybeDone[w]!);
     const { choices, count } = this.#branches;
-    for (let i = count - 1; i > 0; i--) this.#pending.push(choices[i]!);
+    for (let i = count - 1; i > 0; i--) this.#untriedChoices.push(choices[i]!);
     if ((this.#memo.count & 1023) === 0) this.#budget.checkMemory(this.#bytesInUse());
   }
 
@@ -150,13 +151,13 @@ export class Search {
     position.usedUnknownsSetId = items[frame + 2]!;
     while (this.#choices.length > items[frame + 3]!) position.releaseUnknown(this.#choices.pop());
     this.#sharedPrefixLength = Math.min(this.#sharedPrefixLength, this.#choices.length);
-    const { wordCount: words } = position;
-    for (let w = 0, sets = frame + FRAME_SIZE; w < words; w++, sets++) {
-      position.done[w] = items[sets]!;
-      position.maybeDone[w] = items[sets + words]!;
+    const { wordCount } = position;
+    for (let w = 0, sets = frame + FRAME_SIZE; w < wordCount; w++, sets++) {
+      position.linearizedSlots[w] = items[sets]!;
+      position.maybeDone[w] = items[sets + wordCount]!;
     }
-    const choice = this.#pending.pop();
-    if (this.#pending.length === items[frame + 4]!) this.#frames.length = frame;
+    const choice = this.#untriedChoices.pop();
+    if (this.#untriedChoices.length === items[frame + 4]!) this.#frames.length = frame;
     this.#applyChoice(choice);
     return true;
   }
@@ -191,7 +192,7 @@ export class Search {
       this.#problem.states.size * 100 +
       this.#frames.bytes +
       this.#choices.bytes +
-      this.#pending.bytes
+      this.#untriedChoices.bytes
     );
   }
 }
@@ -230,8 +231,8 @@ class Stack {
     return this.items.slice(0, this.length);
   }
 
-  #grow(by: number): void {
-    const larger = new Int32Array(Math.max(this.items.length * 2, this.length + by));
+  #grow(extraLength: number): void {
+    const larger = new Int32Array(Math.max(this.items.length * 2, this.length + extraLength));
     larger.set(this.items);
     this.items = larger;
   }

@@ -17,9 +17,9 @@ it('two multisets are interned to the same ID exactly when they are equal, in an
     const steps: number[] = [];
     let id = EMPTY_MULTISET;
     for (let i = random.int(8); i >= 0; i--) {
-      const of = CLASS_NUMBERS[random.int(CLASS_NUMBERS.length)]!;
-      id = table.withOperation(id, of);
-      steps.push(of);
+      const classNumber = CLASS_NUMBERS[random.int(CLASS_NUMBERS.length)]!;
+      id = table.withOperation(id, classNumber);
+      steps.push(classNumber);
       const multiset = multisetKeyOf(steps);
       expect(ids.get(multiset) ?? id, multiset).toBe(id);
       ids.set(multiset, id);
@@ -35,16 +35,18 @@ it('the subset test of two multisets agrees with their contents', () => {
     const counts = new Map<number, number>();
     let id = EMPTY_MULTISET;
     for (let i = random.int(7); i > 0; i--) {
-      const of = CLASS_NUMBERS[random.int(4)]!;
-      id = table.withOperation(id, of);
-      counts.set(of, (counts.get(of) ?? 0) + 1);
+      const classNumber = CLASS_NUMBERS[random.int(4)]!;
+      id = table.withOperation(id, classNumber);
+      counts.set(classNumber, (counts.get(classNumber) ?? 0) + 1);
     }
     return { id, counts };
   });
-  for (const less of walks) {
-    for (const more of walks) {
-      const within = [...less.counts].every(([of, count]) => (more.counts.get(of) ?? 0) >= count);
-      expect(table.isSubset(less.id, more.id)).toBe(within);
+  for (const subset of walks) {
+    for (const superset of walks) {
+      const isSubset = [...subset.counts].every(
+        ([classNumber, count]) => (superset.counts.get(classNumber) ?? 0) >= count,
+      );
+      expect(table.isSubset(subset.id, superset.id)).toBe(isSubset);
     }
   }
 });

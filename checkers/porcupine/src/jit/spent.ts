@@ -32,28 +32,29 @@ export class MultisetTable {
     return byteLength + this.#headers.byteLength + this.#hashTable.byteLength + this.#additionCache.bytes;
   }
 
-  /** Returns the number of multiset `id` with one more operation of class `of`. */
-  withOperation(id: number, of: number): number {
-    const known = this.#additionCache.get(id, of);
-    if (known !== NO_ENTRY) return known;
-    const next = this.#intern(id, of);
-    this.#additionCache.add(id, of, next);
+  /** Returns the number of multiset `id` with one more operation of class `classNumber`. */
+  withOperation(id: number, classNumber: number): number {
+    const cached = this.#additionCache.get(id, classNumber);
+    if (cached !== NO_ENTRY) return cached;
+    const next = this.#intern(id, classNumber);
+    this.#additionCache.add(id, classNumber, next);
     return next;
   }
 
-  /** Returns whether `less` is a sub-multiset of `more`. */
-  isSubset(less: number, more: number): boolean {
-    if (less === more || less === EMPTY_MULTISET) return true;
-    // A different multiset can be contained in `more` only if its total count is smaller.
+  /** Returns whether `subset` is a sub-multiset of `superset`. */
+  isSubset(subset: number, superset: number): boolean {
+    if (subset === superset || subset === EMPTY_MULTISET) return true;
+    // A different multiset can be contained in `superset` only if its total count is smaller.
     if (
-      this.#headers[HEADER_SIZE * less + TOTAL_OFFSET]! >= this.#headers[HEADER_SIZE * more + TOTAL_OFFSET]!
+      this.#headers[HEADER_SIZE * subset + TOTAL_OFFSET]! >=
+      this.#headers[HEADER_SIZE * superset + TOTAL_OFFSET]!
     )
       return false;
     const items = this.#classCounts;
-    const end = this.#endOffsetOf(less);
-    const endOfMore = this.#endOffsetOf(more);
-    let j = this.#endOffsetOf(more - 1);
-    for (let i = this.#endOffsetOf(less - 1); i < end; i += 2) {
+    const end = this.#endOffsetOf(subset);
+    const endOfMore = this.#endOffsetOf(superset);
+    let j = this.#endOffsetOf(superset - 1);
+    for (let i = this.#endOffsetOf(subset - 1); i < end; i += 2) {
       while (j < endOfMore && items[j]! < items[i]!) j += 2;
       if (j >= endOfMore || items[j] !== items[i] || items[j + 1]! < items[i + 1]!) return false;
     }
@@ -64,19 +65,19 @@ export class MultisetTable {
     return id <= EMPTY_MULTISET ? 0 : this.#headers[HEADER_SIZE * id]!;
   }
 
-  #intern(id: number, of: number): number {
+  #intern(id: number, classNumber: number): number {
     const start = this.#endOffsetOf(this.#size - 1);
-    const end = this.#write(start, id, of);
-    const hash = (this.#headers[HEADER_SIZE * id + HASH_OFFSET]! + classHash(of)) | 0;
+    const end = this.#write(start, id, classNumber);
+    const hash = (this.#headers[HEADER_SIZE * id + HASH_OFFSET]! + classHash(classNumber)) | 0;
     const mask = this.#hashTable.length - 1;
     let at = scatterHash(hash) & mask;
     for (; this.#hashTable[at] !== EMPTY_MULTISET; at = (at + 1) & mask) {
-      const known = this.#hashTable[at]!;
+      const existing = this.#hashTable[at]!;
       if (
-        this.#headers[HEADER_SIZE * known + HASH_OFFSET] === hash &&
-        this.#hasSameEntries(known, start, end)
+        this.#headers[HEADER_SIZE * existing + HASH_OFFSET] === hash &&
+        this.#hasSameEntries(existing, start, end)
       )
-        return known;
+        return existing;
     }
     const number = this.#size++;
     this.#hashTable[at] = number;
@@ -88,24 +89,24 @@ export class MultisetTable {
     return number;
   }
 
-  /** Writes multiset `id` plus one operation of class `of` after all stored multisets. Returns the end offset. */
-  #write(start: number, id: number, of: number): number {
+  /** Writes multiset `id` plus one operation of class `classNumber` after all stored multisets. Returns the end offset. */
+  #write(start: number, id: number, classNumber: number): number {
     let from = this.#endOffsetOf(id - 1);
     const fromEnd = this.#endOffsetOf(id);
     while (start + (fromEnd - from) + 2 > this.#classCounts.length)
       this.#classCounts = withDoubleCapacity(this.#classCounts);
     const items = this.#classCounts;
     let to = start;
-    for (; from < fromEnd && items[from]! < of; from += 2) {
+    for (; from < fromEnd && items[from]! < classNumber; from += 2) {
       items[to++] = items[from]!;
       items[to++] = items[from + 1]!;
     }
     let count = 1;
-    if (from < fromEnd && items[from] === of) {
+    if (from < fromEnd && items[from] === classNumber) {
       count += items[from + 1]!;
       from += 2;
     }
-    items[to++] = of;
+    items[to++] = classNumber;
     items[to++] = count;
     while (from < fromEnd) items[to++] = items[from++]!;
     return to;
@@ -130,7 +131,7 @@ export class MultisetTable {
 }
 
 /** Returns the contribution of one operation of the class to a multiset's hash. */
-function classHash(of: number): number {
-  const half = Math.imul(of + 1, 0x9e3779b1);
+function classHash(classNumber: number): number {
+  const half = Math.imul(classNumber + 1, 0x9e3779b1);
   return Math.imul(half ^ (half >>> 15), 0x2c1b3c6d);
 }

@@ -31,7 +31,7 @@ class WitnessBuilder {
   readonly #problem: SearchProblem;
   #state: number;
   /** The linearization so far, as a doubly linked list: the successor and predecessor of each entry. */
-  readonly #next: Int32Array;
+  readonly #successors: Int32Array;
   readonly #previous: Int32Array;
   #tail = HEAD_NODE;
   #placedCount = 0;
@@ -54,10 +54,10 @@ class WitnessBuilder {
   readonly #previousUnused: Int32Array;
 
   constructor(problem: SearchProblem) {
-    const { slots, classOf, classes, initial } = problem;
+    const { slots, classOf, classes, initialState } = problem;
     this.#problem = problem;
-    this.#state = initial;
-    this.#next = new Int32Array(classOf.length + 1).fill(NO_INDEX);
+    this.#state = initialState;
+    this.#successors = new Int32Array(classOf.length + 1).fill(NO_INDEX);
     this.#previous = new Int32Array(classOf.length + 1).fill(NO_INDEX);
     this.#pendingSlots = new Int32Array(Math.ceil(slots / 32));
     this.#bySlot = new Int32Array(slots).fill(NO_INDEX);
@@ -69,19 +69,20 @@ class WitnessBuilder {
 
   replayChoices(choices: SearchPath): Linearization {
     const { events, slotOf } = this.#problem;
-    let made = 0;
+    let appliedCount = 0;
     for (let e = 0; e < events.length; e++) {
       const operation = events[e]! >> 1;
       if ((events[e]! & 1) === 0) this.#applyCall(operation);
       else {
         const slot = slotOf[operation]!;
-        while (this.#isPending(slot) && made < choices.length) this.#applyChoice(choices[made++]!, operation);
+        while (this.#isPending(slot) && appliedCount < choices.length)
+          this.#applyChoice(choices[appliedCount++]!, operation);
         if (this.#isPending(slot)) break;
       }
     }
     const order = new Int32Array(this.#placedCount);
-    let place = this.#next[HEAD_NODE]!;
-    for (let i = 0; i < order.length; i++, place = this.#next[place]!) order[i] = place - 1;
+    let place = this.#successors[HEAD_NODE]!;
+    for (let i = 0; i < order.length; i++, place = this.#successors[place]!) order[i] = place - 1;
     return { order, state: this.#state };
   }
 
@@ -93,9 +94,9 @@ class WitnessBuilder {
     const { slotOf, classOf } = this.#problem;
     const slot = slotOf[operation]!;
     if (slot < 0) {
-      const of = classOf[operation]!;
-      this.#previousUnused[operation] = this.#unusedByClass[of]!;
-      this.#unusedByClass[of] = operation;
+      const classNumber = classOf[operation]!;
+      this.#previousUnused[operation] = this.#unusedByClass[classNumber]!;
+      this.#unusedByClass[classNumber] = operation;
       return;
     }
     this.#bySlot[slot] = operation;
@@ -122,19 +123,19 @@ class WitnessBuilder {
         this.#releaseSlot(other);
         this.#linearize(this.#bySlot[other]!, classOf[this.#bySlot[other]!]!, slot);
       } else {
-        const of = choice - FIRST_SLOT_CHOICE - slots;
-        const operation = this.#unusedByClass[of]!;
-        this.#unusedByClass[of] = this.#previousUnused[operation]!;
-        this.#linearize(operation, of, slot);
+        const classNumber = choice - FIRST_SLOT_CHOICE - slots;
+        const operation = this.#unusedByClass[classNumber]!;
+        this.#unusedByClass[classNumber] = this.#previousUnused[operation]!;
+        this.#linearize(operation, classNumber, slot);
       }
     }
   }
 
-  #linearize(operation: number, of: number, deadlineSlot: number): void {
+  #linearize(operation: number, classNumber: number, deadlineSlot: number): void {
     const { classes, classOf } = this.#problem;
     this.#insert(operation, this.#tail);
-    this.#state = classes.result(this.#state, of);
-    const hides = classes.kind[of] === WRITE;
+    this.#state = classes.result(this.#state, classNumber);
+    const hides = classes.kind[classNumber] === WRITE;
     for (let w = 0; w < this.#pendingSlots.length; w++) {
       for (let left = this.#pendingSlots[w]!; left !== 0; left &= left - 1) {
         const slot = lowestSlot(w, left);
@@ -154,9 +155,9 @@ class WitnessBuilder {
   #tryLinearizePending(slot: number): void {
     const { classes, classOf } = this.#problem;
     const operation = this.#bySlot[slot]!;
-    const of = classOf[operation]!;
-    const result = classes.peekResult(this.#state, of);
-    if (isPure(classes.kind[of]!)) {
+    const classNumber = classOf[operation]!;
+    const result = classes.peekResult(this.#state, classNumber);
+    if (isPure(classes.kind[classNumber]!)) {
       if (result === NO_STATE) return;
       this.#insert(operation, this.#tail);
       this.#releaseSlot(slot);
@@ -177,12 +178,12 @@ class WitnessBuilder {
     this.#clearInsertionPoints(slot);
   }
 
-  #insert(operation: number, behind: number): void {
+  #insert(operation: number, predecessor: number): void {
     const place = operation + 1;
-    const next = this.#next[behind]!;
-    this.#previous[place] = behind;
-    this.#next[place] = next;
-    this.#next[behind] = place;
+    const next = this.#successors[predecessor]!;
+    this.#previous[place] = predecessor;
+    this.#successors[place] = next;
+    this.#successors[predecessor] = place;
     if (next === NO_INDEX) this.#tail = place;
     else this.#previous[next] = place;
     this.#placedCount++;

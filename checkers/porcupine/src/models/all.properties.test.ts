@@ -27,7 +27,7 @@ const RESULT_DEPENDENT_MODELS: ReadonlySet<string> = new Set([
   'atomic-counter',
 ]);
 
-describe.each(Object.keys(models))('%s', (name) => {
+describe.each(Object.keys(models))('the model %s', (name) => {
   const model = modelOf(name);
   const domain = domains[name]!;
   const steps = domain.inputs.flatMap((input) =>
@@ -41,11 +41,11 @@ describe.each(Object.keys(models))('%s', (name) => {
       const pure = model.pure?.(input, output) === true;
       for (const from of states) {
         const result = model.step(from, input, output);
-        const said = JSON.stringify({ input, output, effect, from: model.describeState?.(from) });
-        if (pure) expect(result === ILLEGAL || model.equal!(from, result), said).toBe(true);
-        if (effect?.kind === 'update') expect(result, said).not.toBe(ILLEGAL);
+        const failureContext = JSON.stringify({ input, output, effect, from: model.describeState?.(from) });
+        if (pure) expect(result === ILLEGAL || model.equal!(from, result), failureContext).toBe(true);
+        if (effect?.kind === 'update') expect(result, failureContext).not.toBe(ILLEGAL);
         else if (effect)
-          expect(areStatesEqual(model, result, applyEffect(model, effect, from)), said).toBe(true);
+          expect(areStatesEqual(model, result, applyEffect(model, effect, from)), failureContext).toBe(true);
       }
     }
   });
@@ -68,10 +68,10 @@ describe.each(Object.keys(models))('%s', (name) => {
     for (const { input, output } of steps) {
       for (const from of states) {
         const unknown = model.step(from, input, undefined);
-        const known = model.step(from, input, output);
+        const nextState = model.step(from, input, output);
         expect(unknown).not.toBe(ILLEGAL);
-        if (known !== ILLEGAL && !RESULT_DEPENDENT_MODELS.has(name))
-          expect(model.equal!(known, unknown)).toBe(true);
+        if (nextState !== ILLEGAL && !RESULT_DEPENDENT_MODELS.has(name))
+          expect(model.equal!(nextState, unknown)).toBe(true);
       }
     }
   });
@@ -81,8 +81,8 @@ describe.each(Object.keys(models))('%s', (name) => {
     let invalid = 0;
     for (let i = 0; i < HISTORY_COUNT; i++) {
       const history = randomHistory(name, random);
-      const { expected, found } = compare(name, history);
-      if (expected !== found) expect.fail(explainDisagreement(name, history));
+      const { expected, actual } = compare(name, history);
+      if (expected !== actual) expect.fail(explainDisagreement(name, history));
       if (expected === 'invalid') invalid++;
     }
     expect(invalid).toBeGreaterThan(HISTORY_COUNT / 10);
@@ -113,23 +113,28 @@ describe.each(Object.keys(models))('%s', (name) => {
   });
 
   test('a function that the model does not have gives the verdict unknown', () => {
-    const strange = { id: 0, process: 0, input: { f: 'fly' }, output: {}, call: 0, return: 1 };
-    expect(checkOperations(model, [strange]).verdict).toBe('unknown');
+    const unsupportedOperation = { id: 0, process: 0, input: { f: 'fly' }, output: {}, call: 0, return: 1 };
+    expect(checkOperations(model, [unsupportedOperation]).verdict).toBe('unknown');
   });
 });
 
 /**
- * Returns the states that up to `most` steps of unknown outcome lead to. With `once`, each state is listed only once.
+ * Returns the states that up to `maxLength` steps of unknown outcome lead to. With `skipsDuplicates`, each state is listed only once.
  */
-function reachableStates(model: Model, inputs: readonly unknown[], most: number, once = true): unknown[] {
+function reachableStates(
+  model: Model,
+  inputs: readonly unknown[],
+  maxLength: number,
+  skipsDuplicates = true,
+): unknown[] {
   const states: unknown[] = [model.init()];
   let last = states;
-  for (let length = 1; length <= most; length++) {
+  for (let length = 1; length <= maxLength; length++) {
     const next: unknown[] = [];
     for (const from of last) {
       for (const input of inputs) {
         const to = model.step(from, input, undefined);
-        const isKnown = once && [...states, ...next].some((state) => model.equal!(state, to));
+        const isKnown = skipsDuplicates && [...states, ...next].some((state) => model.equal!(state, to));
         if (to !== ILLEGAL && !isKnown && next.length < 400) next.push(to);
       }
     }

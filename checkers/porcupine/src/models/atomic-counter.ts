@@ -33,8 +33,10 @@ export function atomicCounter(initial = 0): Model<AtomicCounterState, CounterInp
     pure: (input) => input.f === 'read',
     describeOperation: (input, output) => describeStep(input, output, 'refused'),
     describeState(state) {
-      const known = UPDATE_FUNCTIONS.flatMap((f) => (state[f] ? [`${f} returns the ${state[f]} value`] : []));
-      return known.length === 0 ? String(state.sum) : `${state.sum} (${known.join(', ')})`;
+      const conventions = UPDATE_FUNCTIONS.flatMap((f) =>
+        state[f] ? [`${f} returns the ${state[f]} value`] : [],
+      );
+      return conventions.length === 0 ? String(state.sum) : `${state.sum} (${conventions.join(', ')})`;
     },
   };
 }

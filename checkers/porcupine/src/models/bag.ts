@@ -79,12 +79,12 @@ function sizeOf(state: BagState): number {
   return state.reduce((sum, { size, lost }) => sum + size - lost, 0);
 }
 
-function adjustElementCount(state: BagState, at: number, text: string, by: 1 | -1): BagState {
+function adjustElementCount(state: BagState, at: number, text: string, delta: 1 | -1): BagState {
   return state.map((level, i) => {
     if (i !== at) return level;
-    const count = (get(level.elements, text) ?? 0) + by;
+    const count = (get(level.elements, text) ?? 0) + delta;
     const elements = count === 0 ? withoutKey(level.elements, text) : put(level.elements, text, count);
-    return { ...level, elements, size: level.size + by };
+    return { ...level, elements, size: level.size + delta };
   });
 }
 
@@ -93,17 +93,17 @@ function adjustElementCount(state: BagState, at: number, text: string, by: 1 | -
  * previous level. Returns `ILLEGAL` if there are too few elements for the losses.
  */
 function normalizeLevels(levels: BagState): BagState | Illegal {
-  const kept: BagLevel[] = [];
+  const keptLevels: BagLevel[] = [];
   let left = 0;
   for (const [i, level] of levels.entries()) {
     left += level.size - level.lost;
     if (left < 0) return ILLEGAL;
     const isNewest = i === levels.length - 1;
-    if (left === 0 && !isNewest) kept.length = 0;
-    else if (level.size > 0 || isNewest) kept.push(level);
-    else kept.push({ ...kept.at(-1)!, lost: kept.pop()!.lost + level.lost });
+    if (left === 0 && !isNewest) keptLevels.length = 0;
+    else if (level.size > 0 || isNewest) keptLevels.push(level);
+    else keptLevels.push({ ...keptLevels.at(-1)!, lost: keptLevels.pop()!.lost + level.lost });
   }
-  return kept;
+  return keptLevels;
 }
 
 function sameBag(a: BagState, b: BagState): boolean {

@@ -10,20 +10,20 @@ type Row = readonly [name: string, verdict: Verdict, drawing: string, options?: 
 const QUEUE_CASES: readonly Row[] = [
   ['empty at first', 'valid', 'dequeue → empty |--|'],
   [
-    'never what was not put in',
+    'an element that was never enqueued is dequeued',
     'invalid',
     `enqueue 1     |--|
      dequeue → 2        |--|`,
   ],
   [
-    'nothing twice',
+    'an element is dequeued twice',
     'invalid',
     `enqueue 1     |--|
      dequeue → 1        |--|
      dequeue → 1             |--|`,
   ],
   [
-    'not empty while something is in it',
+    'a non-empty queue is reported as empty',
     'invalid',
     `enqueue 1         |--|
      dequeue → empty        |--|`,
@@ -46,7 +46,7 @@ const QUEUE_CASES: readonly Row[] = [
 
 const CASES_BY_MODEL: Readonly<Record<string, readonly Row[]>> = {
   'cas-register': [
-    ['of an initial value', 'valid', 'read → 7 |--|', { initial: 7 }],
+    ['a configured initial value', 'valid', 'read → 7 |--|', { initial: 7 }],
     [
       'a cas that failed with what it expected',
       'invalid',
@@ -93,25 +93,25 @@ const CASES_BY_MODEL: Readonly<Record<string, readonly Row[]>> = {
        read → {"y":null}                       |--|`,
     ],
     [
-      'what came back was the argument',
+      'a result that echoes the argument',
       'invalid',
       `write {"x":1}          |--|
        txn [["read","x",2]]        |--|`,
     ],
     [
-      'a read of null, which saw it',
+      'a read of null that counts as an observation',
       'invalid',
       `write {"x":1}        |--|
        read → {"x":null}        |--|`,
     ],
     [
-      'a read of null, which says nothing',
+      'a read of null that counts as unknown',
       'valid',
       `write {"x":1}        |--|
        read → {"x":null}        |--|`,
       { nullReads: 'unknown' },
     ],
-    ['of initial values', 'valid', 'read → {"x":0} |--|', { initial: { x: 0 } }],
+    ['configured initial values', 'valid', 'read → {"x":0} |--|', { initial: { x: 0 } }],
     ['an answer to other steps than were asked', 'unknown', 'txn [["r","x",null]] → [["r","y",1]] |--|'],
   ],
   'string-append': [
@@ -340,7 +340,7 @@ const CASES_BY_MODEL: Readonly<Record<string, readonly Row[]>> = {
        read → 1           |--|`,
     ],
     [
-      'an unknown increment counts or does not, but does not cease to',
+      'an unknown increment is observed and then disappears',
       'invalid',
       `inc → ?     |----
        read → 1       |--|
@@ -356,13 +356,13 @@ const CASES_BY_MODEL: Readonly<Record<string, readonly Row[]>> = {
   ],
   'unique-ids': [
     [
-      'all different',
+      'distinct IDs',
       'valid',
       `generate → 1  |--|
        generate → 2  |--|`,
     ],
     [
-      'one twice',
+      'a duplicate ID',
       'invalid',
       `generate → 1  |--|
        generate → 1       |--|`,
@@ -376,14 +376,14 @@ const CASES_BY_MODEL: Readonly<Record<string, readonly Row[]>> = {
   ],
   mutex: [
     [
-      'held by one after the other',
+      'clients hold the lock in turn',
       'valid',
       `acquire   |--|
        release        |--|
        acquire            |--|`,
     ],
     [
-      'held by two',
+      'two clients hold the lock at once',
       'invalid',
       `acquire   |--|
        acquire        |--|`,
@@ -419,7 +419,7 @@ const CASES_BY_MODEL: Readonly<Record<string, readonly Row[]>> = {
        acquire b            |--|`,
     ],
     [
-      'released by another',
+      'a release by a client that is not the holder',
       'invalid',
       `acquire a   |--|
        release b        |--|`,
@@ -433,7 +433,7 @@ const CASES_BY_MODEL: Readonly<Record<string, readonly Row[]>> = {
   ],
   'reentrant-mutex': [
     [
-      'acquired twice by one',
+      'one client acquires the lock twice',
       'valid',
       `acquire a   |--|
        acquire a        |--|
@@ -509,7 +509,7 @@ const CASES_BY_MODEL: Readonly<Record<string, readonly Row[]>> = {
   ],
   semaphore: [
     [
-      'as many as there are',
+      'all permits are acquired',
       'valid',
       `acquire     |--|
        acquire 2        |--|
@@ -517,21 +517,21 @@ const CASES_BY_MODEL: Readonly<Record<string, readonly Row[]>> = {
       { permits: 3 },
     ],
     [
-      'more than there are',
+      'more permits are acquired than exist',
       'invalid',
       `acquire     |--|
        acquire 3        |--|`,
       { permits: 3 },
     ],
     [
-      'refused while there are enough',
+      'an acquire is refused although enough permits are free',
       'invalid',
       `acquire               |--|
        acquire 2 → refused        |--|`,
       { permits: 3 },
     ],
     [
-      'an unknown release gave some back',
+      'an unknown release returned permits',
       'valid',
       `acquire 3       |--|
        release 3 → ?        |----
@@ -547,8 +547,8 @@ const ALL_CASES = Object.entries(CASES_BY_MODEL).flatMap(([model, rows]) =>
 
 test.each(ALL_CASES)('$model: the history "$name" is $verdict', ({ model, drawing, verdict, options }) => {
   const { needsProcess, make } = models[model]!;
-  const drawn = timeline(drawing);
-  const history = needsProcess ? drawn.map(withClientInInput) : drawn;
+  const drawnHistory = timeline(drawing);
+  const history = needsProcess ? drawnHistory.map(withClientInInput) : drawnHistory;
   const result = checkOperations(make(options), history);
   expect(result.verdict, JSON.stringify(result.partitions, undefined, 1)).toBe(verdict);
 });

@@ -59,8 +59,12 @@ function effect(input: LogInput, output: Answer | undefined): Effect<LogState> |
 
 /** Returns the offset that an append reported, if any. A non-numeric echo of the appended value is not an offset. */
 function reportedOffset(appended: Value, answer: Answer | undefined): Value | undefined {
-  const told = answer?.value ?? undefined;
-  return typeof told !== 'number' && told !== undefined && sameValue(told, appended) ? undefined : told;
+  const reportedValue = answer?.value ?? undefined;
+  return typeof reportedValue !== 'number' &&
+    reportedValue !== undefined &&
+    sameValue(reportedValue, appended)
+    ? undefined
+    : reportedValue;
 }
 
 /** Returns whether `entries` equals the log from offset `from` on. An offset past the end has no entries. */

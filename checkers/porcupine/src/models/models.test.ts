@@ -57,7 +57,7 @@ const kvInput: fc.Arbitrary<KvInput> = fc.oneof(
 describe.each([
   ['register', register() as Model, registerInput],
   ['kv', kv() as Model, kvInput],
-] as const)('%s', (_, model, input: fc.Arbitrary<unknown>) => {
+] as const)('the model %s', (_, model, input: fc.Arbitrary<unknown>) => {
   /** Generates a state that the model can reach. */
   const state = fc
     .array(input, { maxLength: 4 })

@@ -32,9 +32,9 @@ export interface MultiRegisterOptions {
 /** Register values by key. Registers that hold null are omitted. */
 export type MultiRegisterState = TextMap<Value>;
 
-/** One access to one register. `seen` is undefined if the result is unknown. */
+/** One access to one register. `observedValue` is undefined if the result is unknown. */
 type RegisterAccess =
-  | { readonly f: 'read'; readonly key: string; readonly seen: Value | undefined }
+  | { readonly f: 'read'; readonly key: string; readonly observedValue: Value | undefined }
   | { readonly f: 'write'; readonly key: string; readonly value: Value };
 
 export function multiRegister(
@@ -45,7 +45,7 @@ export function multiRegister(
     const all = accessesOf(input, output);
     if (nullReads === 'null') return all;
     return all.map((access) =>
-      access.f === 'read' && access.seen === null ? { ...access, seen: undefined } : access,
+      access.f === 'read' && access.observedValue === null ? { ...access, observedValue: undefined } : access,
     );
   };
   return {
@@ -55,7 +55,10 @@ export function multiRegister(
       let next = state;
       for (const access of accesses(input, output)) {
         if (access.f === 'write') next = assignRegister(next, [access.key, access.value]);
-        else if (access.seen !== undefined && !sameValue(get(next, access.key) ?? null, access.seen))
+        else if (
+          access.observedValue !== undefined &&
+          !sameValue(get(next, access.key) ?? null, access.observedValue)
+        )
           return ILLEGAL;
       }
       return next;
@@ -65,7 +68,7 @@ export function multiRegister(
     pure: (input, output) => accesses(input, output).every(({ f }) => f === 'read'),
     effect(input, output) {
       const all = accesses(input, output);
-      if (all.some((access) => access.f === 'read' && access.seen !== undefined)) return undefined;
+      if (all.some((access) => access.f === 'read' && access.observedValue !== undefined)) return undefined;
       return all.some(({ f }) => f === 'write') ? { kind: 'update' } : { kind: 'noop' };
     },
     describeOperation: (input, output) => describeStep(input, output, 'refused'),
@@ -85,11 +88,11 @@ function accessesOf(input: MultiRegisterInput, output: Answer | undefined): read
   const { f, key, value = null } = input;
   const answer = output?.value;
   if (f !== 'txn' && f !== 'read' && f !== 'write') throw unsupportedOperationError(input);
-  if (key !== undefined && f === 'read') return [{ f, key, seen: output && (answer ?? null) }];
+  if (key !== undefined && f === 'read') return [{ f, key, observedValue: output && (answer ?? null) }];
   if (key !== undefined && f === 'write') return [{ f, key, value }];
-  const asked = stepsOf(value);
-  if (asked !== undefined && (f === 'txn' || asked.length > 0))
-    return transactionAccesses(asked, input, output);
+  const requestedSteps = stepsOf(value);
+  if (requestedSteps !== undefined && (f === 'txn' || requestedSteps.length > 0))
+    return transactionAccesses(requestedSteps, input, output);
   if (f === 'write' && isRecord(value)) {
     return Object.entries(value).map(([register, written]) => ({ f, key: register, value: written }));
   }
@@ -102,39 +105,39 @@ function accessesOf(input: MultiRegisterInput, output: Answer | undefined): read
  * value, the read values come from the argument, in which null means unknown.
  */
 function transactionAccesses(
-  asked: readonly MicroOp[],
+  requestedSteps: readonly MicroOp[],
   input: MultiRegisterInput,
   output: Answer | undefined,
 ): readonly RegisterAccess[] {
   const answer = output?.value ?? undefined;
   const answered = answer === undefined ? undefined : stepsOf(answer);
-  if (answer !== undefined && answered?.length !== asked.length)
+  if (answer !== undefined && answered?.length !== requestedSteps.length)
     throw unsupportedOperationError(input, answer);
-  return asked.map(({ f, key, value }, i): RegisterAccess => {
-    const told = answered?.[i];
-    if (told !== undefined && (told.f !== f || told.key !== key))
+  return requestedSteps.map(({ f, key, value }, i): RegisterAccess => {
+    const answeredStep = answered?.[i];
+    if (answeredStep !== undefined && (answeredStep.f !== f || answeredStep.key !== key))
       throw unsupportedOperationError(input, answer);
     if (f === 'write') return { f, key, value };
-    if (told !== undefined) return { f, key, seen: told.value };
-    return { f, key, seen: output && (value ?? undefined) };
+    if (answeredStep !== undefined) return { f, key, observedValue: answeredStep.value };
+    return { f, key, observedValue: output && (value ?? undefined) };
   });
 }
 
 /** Returns the accesses of a multi-key read. A requested register that is missing from the result held null. */
 function readAccesses(
-  asked: Value,
+  argument: Value,
   input: MultiRegisterInput,
   output: Answer | undefined,
 ): readonly RegisterAccess[] {
-  const names = isList(asked) ? asked.map(textOf) : isRecord(asked) ? Object.keys(asked) : [];
+  const names = isList(argument) ? argument.map(textOf) : isRecord(argument) ? Object.keys(argument) : [];
   const answer = output?.value ?? undefined;
   if (answer === undefined) {
-    const repeated = output !== undefined && isRecord(asked) ? asked : {};
-    return names.map((key) => ({ f: 'read', key, seen: repeated[key] ?? undefined }));
+    const repeated = output !== undefined && isRecord(argument) ? argument : {};
+    return names.map((key) => ({ f: 'read', key, observedValue: repeated[key] ?? undefined }));
   }
   if (!isRecord(answer)) throw unsupportedOperationError(input, answer);
   const all = new Set([...names, ...Object.keys(answer)]);
-  return [...all].map((key) => ({ f: 'read', key, seen: answer[key] ?? null }));
+  return [...all].map((key) => ({ f: 'read', key, observedValue: answer[key] ?? null }));
 }
 
 interface MicroOp {

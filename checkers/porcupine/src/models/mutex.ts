@@ -60,10 +60,13 @@ function createLockModel(
 /** Formats a lock operation, e.g. `acquire by 3 → ok`. */
 export function describeLocking(input: LockInput, answer: Answer | undefined): string {
   const { f, key, client, process, value } = input;
-  const by = client ?? process;
-  const asked = { f: by === undefined ? f : `${f} by ${by}`, ...(key !== undefined && { key }) };
+  const holder = client ?? process;
+  const describedInput = {
+    f: holder === undefined ? f : `${f} by ${holder}`,
+    ...(key !== undefined && { key }),
+  };
   return describeStep(
-    { ...asked, ...(value !== undefined && value !== null && { value }) },
+    { ...describedInput, ...(value !== undefined && value !== null && { value }) },
     answer,
     'refused',
   );

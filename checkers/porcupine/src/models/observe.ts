@@ -12,8 +12,8 @@ export interface Answer {
   readonly ok?: boolean;
 }
 
-export function effectOfRead<S>(of: (value: Value) => S, answer: Answer | undefined): Effect<S> {
-  return answer === undefined ? { kind: 'noop' } : { kind: 'read', state: of(answer.value ?? null) };
+export function effectOfRead<S>(toState: (value: Value) => S, answer: Answer | undefined): Effect<S> {
+  return answer === undefined ? { kind: 'noop' } : { kind: 'read', state: toState(answer.value ?? null) };
 }
 
 export function effectOfCas<S>(from: S, to: S, answer: Answer | undefined): Effect<S> {
@@ -65,12 +65,14 @@ export function describeCall(
 ): string {
   const args =
     input.value === undefined ? [] : input.f === 'cas' ? (input.value as readonly Value[]) : [input.value];
-  const asked = [input.f, ...(input.key === undefined ? [] : [input.key]), ...args.map(describeValue)].join(
-    ' ',
-  );
-  if (answer === undefined) return `${asked} → ?`;
-  if (isRead) return `${asked} → ${describeValue(answer.value ?? null)}`;
-  return answer.ok === false ? `${asked} → mismatch` : `${asked} → ok`;
+  const callWords = [
+    input.f,
+    ...(input.key === undefined ? [] : [input.key]),
+    ...args.map(describeValue),
+  ].join(' ');
+  if (answer === undefined) return `${callWords} → ?`;
+  if (isRead) return `${callWords} → ${describeValue(answer.value ?? null)}`;
+  return answer.ok === false ? `${callWords} → mismatch` : `${callWords} → ok`;
 }
 
 /** Like `describeCall`, but with a model-specific word for a refusal: `dequeue → empty`. */
@@ -79,12 +81,12 @@ export function describeStep(
   answer: Answer | undefined,
   refusal: string,
 ): string {
-  const asked = [
+  const callWords = [
     f,
     ...(key === undefined ? [] : [key]),
     ...(value === undefined ? [] : [describeValue(value)]),
   ];
-  return `${asked.join(' ')} → ${describeAnswer(answer, refusal)}`;
+  return `${callWords.join(' ')} → ${describeAnswer(answer, refusal)}`;
 }
 
 function describeAnswer(answer: Answer | undefined, refusal: string): string {

@@ -15,7 +15,7 @@ export interface ReentrantState {
 
 const UNLOCKED: ReentrantState = { holder: null, holds: 0 };
 
-export function reentrantMutex(most = Infinity): Model<ReentrantState, LockInput, Answer> {
+export function reentrantMutex(maxHolds = Infinity): Model<ReentrantState, LockInput, Answer> {
   return {
     name: 'reentrant-mutex',
     init: () => UNLOCKED,
@@ -24,8 +24,8 @@ export function reentrantMutex(most = Infinity): Model<ReentrantState, LockInput
       const isHolder = state.holder === holder;
       switch (input.f) {
         case 'acquire': {
-          const may = state.holder === null || (isHolder && state.holds < most);
-          return conditionalStep(state, { holder, holds: state.holds + 1 }, may, output);
+          const isAllowed = state.holder === null || (isHolder && state.holds < maxHolds);
+          return conditionalStep(state, { holder, holds: state.holds + 1 }, isAllowed, output);
         }
         case 'release': {
           const left = state.holds === 1 ? UNLOCKED : { holder, holds: state.holds - 1 };

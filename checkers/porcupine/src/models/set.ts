@@ -125,16 +125,16 @@ function textsOf(seen: Value): ReadonlySet<string> | undefined {
   return texts.size === seen.length ? texts : undefined;
 }
 
-function byElement(whole: Partition<SetInput, Answer>): readonly Partition<SetInput, Answer>[] {
+function byElement(wholePartition: Partition<SetInput, Answer>): readonly Partition<SetInput, Answer>[] {
   const elements = new Map<string, Operation<SetInput, Answer>[]>();
-  for (const operation of whole.operations) {
-    if (operation.input.f === 'read') return [whole];
+  for (const operation of wholePartition.operations) {
+    if (operation.input.f === 'read') return [wholePartition];
     const text = describeValue(operation.input.value);
     const others = elements.get(text);
     if (others) others.push(operation);
     else elements.set(text, [operation]);
   }
   return [...elements].map(([text, operations]) => {
-    return { label: whole.label === '' ? text : `${whole.label} ${text}`, operations };
+    return { label: wholePartition.label === '' ? text : `${wholePartition.label} ${text}`, operations };
   });
 }

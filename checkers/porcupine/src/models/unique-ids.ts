@@ -42,15 +42,17 @@ function idOf(answer: Answer | undefined): string | undefined {
   return id === undefined ? undefined : describeValue(id);
 }
 
-function byId(whole: Partition<UniqueIdsInput, Answer>): readonly Partition<UniqueIdsInput, Answer>[] {
+function byId(
+  wholePartition: Partition<UniqueIdsInput, Answer>,
+): readonly Partition<UniqueIdsInput, Answer>[] {
   const ids = new Map<string, Operation<UniqueIdsInput, Answer>[]>();
-  for (const operation of whole.operations) {
+  for (const operation of wholePartition.operations) {
     const id = idOf(operation.output) ?? '?';
     const others = ids.get(id);
     if (others) others.push(operation);
     else ids.set(id, [operation]);
   }
   return [...ids].map(([id, operations]) => {
-    return { label: whole.label === '' ? id : `${whole.label} ${id}`, operations };
+    return { label: wholePartition.label === '' ? id : `${wholePartition.label} ${id}`, operations };
   });
 }

@@ -62,7 +62,10 @@ describe('nondeterministic states', () => {
     const value = fc.integer({ min: 1, max: 4 });
     const step: fc.Arbitrary<Step> = fc.oneof(
       { weight: 5, arbitrary: value.map((put) => ({ input: { f: 'enqueue', value: put }, answer: {} })) },
-      { weight: 3, arbitrary: value.map((got) => ({ input: { f: 'dequeue' }, answer: { value: got } })) },
+      {
+        weight: 3,
+        arbitrary: value.map((dequeued) => ({ input: { f: 'dequeue' }, answer: { value: dequeued } })),
+      },
       { weight: 2, arbitrary: fc.constant({ input: { f: 'dequeue' }, answer: undefined }) },
       { weight: 1, arbitrary: fc.constant({ input: { f: 'dequeue' }, answer: { ok: false } }) },
     );
@@ -78,9 +81,9 @@ describe('nondeterministic states', () => {
     const tokens = Array.from({ length: 20 }, (_, token) => token);
     const next: NondeterministicStep<World> = (world, { input, answer }) => {
       const holder = input.client!;
-      const may = world.holder === (input.f === 'acquire' ? null : holder);
-      if (answer?.ok === false) return may ? [] : [world];
-      if (!may) return answer === undefined ? [world] : [];
+      const isAllowed = world.holder === (input.f === 'acquire' ? null : holder);
+      if (answer?.ok === false) return isAllowed ? [] : [world];
+      if (!isAllowed) return answer === undefined ? [world] : [];
       if (input.f === 'release') return [{ ...world, holder: null }];
       return tokens
         .filter((token) => token > world.last && (answer?.value === undefined || answer.value === token))
@@ -95,18 +98,20 @@ describe('nondeterministic states', () => {
       { nil: undefined },
     );
     const step: fc.Arbitrary<Step> = fc.oneof(
-      fc.tuple(client, answer).map(([by, told]) => ({ input: { f: 'acquire', client: by }, answer: told })),
-      client.map((by) => ({ input: { f: 'release', client: by }, answer: undefined })),
+      fc
+        .tuple(client, answer)
+        .map(([clientId, told]) => ({ input: { f: 'acquire', client: clientId }, answer: told })),
+      client.map((clientId) => ({ input: { f: 'release', client: clientId }, answer: undefined })),
     );
     expectSameLegalSequences(modelOf('fenced-mutex'), { holder: null, last: -1 }, next, step, 10);
   });
 
   test('in the unique-ID model, an ID generated with an unknown outcome can only be one that was still unused', () => {
     const ids = Array.from({ length: 14 }, (_, id) => id);
-    const next: NondeterministicStep<readonly number[]> = (given, { answer }) =>
+    const next: NondeterministicStep<readonly number[]> = (issuedIds, { answer }) =>
       ids
-        .filter((id) => !given.includes(id) && (answer?.value === undefined || answer.value === id))
-        .map((id) => [...given, id].sort((a, b) => a - b));
+        .filter((id) => !issuedIds.includes(id) && (answer?.value === undefined || answer.value === id))
+        .map((id) => [...issuedIds, id].sort((a, b) => a - b));
     const step: fc.Arbitrary<Step> = fc
       .option(
         fc.nat(4).map((value) => ({ value })),

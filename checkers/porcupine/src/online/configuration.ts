@@ -37,12 +37,12 @@ export class Configuration<S> {
 
   constructor(
     slots: readonly number[],
-    spent: readonly UnknownClass<S>[],
+    usedUnknowns: readonly UnknownClass<S>[],
     path: VisitedState<S>,
     isDead = false,
   ) {
     this.slots = slots;
-    this.usedUnknowns = spent;
+    this.usedUnknowns = usedUnknowns;
     this.path = path;
     this.isDead = isDead;
   }
@@ -64,11 +64,11 @@ export class Configuration<S> {
       : new Configuration(this.slots, this.usedUnknowns, this.path, isDead);
   }
 
-  /** Returns whether the configuration was in a state matching `test` at or after event `since`. */
-  visited(since: number, test: (state: State<S>) => boolean): boolean {
+  /** Returns whether the configuration was in a state matching `test` at or after event `sinceEvent`. */
+  hasVisited(sinceEvent: number, test: (state: State<S>) => boolean): boolean {
     for (let visit: VisitedState<S> | undefined = this.path; visit; visit = visit.previous) {
       if (test(visit.state)) return true;
-      if (visit.at < since) return false;
+      if (visit.at < sinceEvent) return false;
     }
     return false;
   }
@@ -82,32 +82,32 @@ export function padWithPending(slots: readonly number[], length: number): number
 }
 
 export function withUsedUnknown<S>(
-  spent: readonly UnknownClass<S>[],
+  usedUnknowns: readonly UnknownClass<S>[],
   one: UnknownClass<S>,
 ): readonly UnknownClass<S>[] {
-  const at = spent.findIndex((other) => other.order > one.order);
-  return at < 0 ? [...spent, one] : [...spent.slice(0, at), one, ...spent.slice(at)];
+  const at = usedUnknowns.findIndex((other) => other.order > one.order);
+  return at < 0 ? [...usedUnknowns, one] : [...usedUnknowns.slice(0, at), one, ...usedUnknowns.slice(at)];
 }
 
-export function countOf<S>(spent: readonly UnknownClass<S>[], one: UnknownClass<S>): number {
+export function countOf<S>(usedUnknowns: readonly UnknownClass<S>[], one: UnknownClass<S>): number {
   let count = 0;
-  for (const other of spent) if (other === one) count++;
+  for (const other of usedUnknowns) if (other === one) count++;
   return count;
 }
 
-/** Returns whether `less`, plus one `extra` if given, is a sub-multiset of `more`. */
+/** Returns whether `subset`, plus one `extraClass` if given, is a sub-multiset of `superset`. */
 export function isSubMultiset<S>(
-  less: readonly UnknownClass<S>[],
-  more: readonly UnknownClass<S>[],
-  extra?: UnknownClass<S>,
+  subset: readonly UnknownClass<S>[],
+  superset: readonly UnknownClass<S>[],
+  extraClass?: UnknownClass<S>,
 ): boolean {
-  const allowance = extra ? 1 : 0;
-  if (less.length + allowance > more.length) return false;
-  let skipped = extra === undefined;
+  const allowance = extraClass ? 1 : 0;
+  if (subset.length + allowance > superset.length) return false;
+  let skipped = extraClass === undefined;
   let i = 0;
-  for (const one of more) {
-    if (!skipped && one === extra) skipped = true;
-    else if (i < less.length && less[i] === one) i++;
+  for (const one of superset) {
+    if (!skipped && one === extraClass) skipped = true;
+    else if (i < subset.length && subset[i] === one) i++;
   }
-  return skipped && i === less.length;
+  return skipped && i === subset.length;
 }

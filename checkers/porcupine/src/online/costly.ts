@@ -10,8 +10,8 @@ const MAX_COSTLY_OPERATIONS = 5;
 /** Returns the ids of the operations of unknown outcome that enlarge the search most, in descending order. */
 export function costliestOperationIds<S>(configurations: readonly Configuration<S>[]): readonly number[] {
   const counts = new Map<UnknownClass<S>, number>();
-  for (const { usedUnknowns: spent } of configurations)
-    for (const one of new Set(spent)) counts.set(one, (counts.get(one) ?? 0) + 1);
+  for (const { usedUnknowns } of configurations)
+    for (const one of new Set(usedUnknowns)) counts.set(one, (counts.get(one) ?? 0) + 1);
   return [...counts]
     .filter(([, count]) => count < configurations.length)
     .sort(([, a], [, b]) => b - a)

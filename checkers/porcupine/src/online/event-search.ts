@@ -20,18 +20,18 @@ export interface SearchLimits {
   /** Maximum number of search steps for expanding one configuration when an operation returns. */
   readonly steps: number;
   /** If true, exceeding a limit throws `TooManyConfigurations`. Otherwise some configurations are dropped. */
-  readonly exact: boolean;
+  readonly isExact: boolean;
 }
 
 /** Thrown if an exact search exceeds its limits. */
 export class TooManyConfigurations extends Error {
   /** Ids of the operations of unknown outcome that enlarge the search most. */
-  readonly costly: readonly number[];
+  readonly costlyOperationIds: readonly number[];
 
   constructor(costly: readonly number[]) {
     super('too many configurations');
     this.name = 'TooWide';
-    this.costly = costly;
+    this.costlyOperationIds = costly;
   }
 }
 
@@ -43,15 +43,19 @@ export class EventSearch<S, I> {
   /** The number of steps that exact searches may still take. */
   #remainingSteps = 0;
 
-  constructor(recent: RecentEvents<S, I>, unknown: UnknownOperations<S>, expansion: Expansion<S, I>) {
-    this.#recentEvents = recent;
-    this.#unknownOperations = unknown;
+  constructor(
+    recentEvents: RecentEvents<S, I>,
+    unknownOperations: UnknownOperations<S>,
+    expansion: Expansion<S, I>,
+  ) {
+    this.#recentEvents = recentEvents;
+    this.#unknownOperations = unknownOperations;
     this.#expansion = expansion;
   }
 
-  /** Adds `steps` to the work budget of exhaustive searches, up to a total of `most`. */
-  addSteps(steps: number, most: number): void {
-    this.#remainingSteps = Math.min(most, this.#remainingSteps + steps);
+  /** Adds `steps` to the work budget of exhaustive searches, up to a total of `maxSteps`. */
+  addSteps(steps: number, maxSteps: number): void {
+    this.#remainingSteps = Math.min(maxSteps, this.#remainingSteps + steps);
   }
 
   /** Replays the stored events up to position `to`, and returns the configurations that remain possible. */
@@ -70,22 +74,22 @@ export class EventSearch<S, I> {
 
   /** Returns the search states that remain possible after the next event of the history. */
   step(from: readonly Configuration<S>[], extent: SearchLimits): readonly Configuration<S>[] {
-    const { kind, operation } = this.#recentEvents.next;
+    const { kind, operation } = this.#recentEvents.nextEvent;
     if (operation.status === 'failed') {
-      this.#recentEvents.forward();
+      this.#recentEvents.advance();
       return from;
     }
     switch (kind) {
       case 'call':
-        this.#recentEvents.forward();
+        this.#recentEvents.advance();
         return this.#applyCall(from, operation);
       case 'return': {
         const after = operation.action ? this.#applyReturn(from, operation, extent) : from;
-        this.#recentEvents.forward();
+        this.#recentEvents.advance();
         return after;
       }
       case 'unknown':
-        this.#recentEvents.forward();
+        this.#recentEvents.advance();
         return operation.action ? this.#applyUnknownOutcome(from, operation) : from;
       case 'fail':
         throw new Error('a failed operation reached the search');
@@ -110,32 +114,35 @@ export class EventSearch<S, I> {
     extent: SearchLimits,
   ): readonly Configuration<S>[] {
     const { slot } = operation;
-    const { width, exact } = extent;
-    const { at, open } = this.#recentEvents;
-    const outlook = exact ? this.#lookahead : undefined;
-    const after = new Frontier({ open, lookahead: outlook, at, since: at + 1 }, this.#unknownOperations);
+    const { width, isExact } = extent;
+    const { at, openOperations } = this.#recentEvents;
+    const outlook = isExact ? this.#lookahead : undefined;
+    const after = new Frontier(
+      { openOperations, lookahead: outlook, at, sinceEvent: at + 1 },
+      this.#unknownOperations,
+    );
     const take = (configuration: Configuration<S>): boolean => {
       const { state, slots } = configuration;
-      if (exact) this.#remainingSteps -= after.size >> LOG2_COMPARISONS_PER_STEP;
+      if (isExact) this.#remainingSteps -= after.size >> LOG2_COMPARISONS_PER_STEP;
       after.add(
         outlook ? configuration.withDeadFlag(outlook.isDead(state, slots, at, at + 1)) : configuration,
       );
       return after.size >= width;
     };
-    const late: Configuration<S>[] = [];
+    const lateConfigurations: Configuration<S>[] = [];
     for (const configuration of from) {
-      if (configuration.slots[slot] !== LINEARIZED) late.push(configuration);
+      if (configuration.slots[slot] !== LINEARIZED) lateConfigurations.push(configuration);
       else take(configuration.withSlot(slot, PENDING));
     }
     // An inexact search stops here if some configurations have already linearized the returning read-only operation.
-    if (!exact && after.size > 0 && operation.action!.isPure) return after.configurations;
-    const now = { open, lookahead: outlook, at, since: at };
-    for (const configuration of late) {
-      const steps = exact ? Math.max(0, Math.min(extent.steps, this.#remainingSteps)) : extent.steps;
-      const complete = this.#expansion.run(configuration, operation, now, { steps, exact }, take);
-      if (exact) this.#remainingSteps -= steps - this.#expansion.unusedSteps;
-      if (after.size >= width || (exact && !complete)) {
-        if (exact) throw new TooManyConfigurations(costliestOperationIds(after.configurations));
+    if (!isExact && after.size > 0 && operation.action!.isPure) return after.configurations;
+    const now = { openOperations, lookahead: outlook, at, sinceEvent: at };
+    for (const configuration of lateConfigurations) {
+      const steps = isExact ? Math.max(0, Math.min(extent.steps, this.#remainingSteps)) : extent.steps;
+      const complete = this.#expansion.run(configuration, operation, now, { steps, isExact }, take);
+      if (isExact) this.#remainingSteps -= steps - this.#expansion.unusedSteps;
+      if (after.size >= width || (isExact && !complete)) {
+        if (isExact) throw new TooManyConfigurations(costliestOperationIds(after.configurations));
         break;
       }
     }
@@ -144,16 +151,19 @@ export class EventSearch<S, I> {
 
   #applyUnknownOutcome(
     from: readonly Configuration<S>[],
-    { slot, unknown }: OnlineOperation<S, I>,
+    { slot, unknownClass }: OnlineOperation<S, I>,
   ): readonly Configuration<S>[] {
-    const { at, open } = this.#recentEvents;
-    const after = new Frontier({ open, lookahead: undefined, at, since: at + 1 }, this.#unknownOperations);
+    const { at, openOperations } = this.#recentEvents;
+    const after = new Frontier(
+      { openOperations, lookahead: undefined, at, sinceEvent: at + 1 },
+      this.#unknownOperations,
+    );
     for (const configuration of from) {
       const rest = configuration.withSlot(slot, PENDING);
       const isSpent = configuration.slots[slot] === LINEARIZED;
       after.add(
         isSpent
-          ? new Configuration(rest.slots, withUsedUnknown(rest.usedUnknowns, unknown!), rest.path)
+          ? new Configuration(rest.slots, withUsedUnknown(rest.usedUnknowns, unknownClass!), rest.path)
           : rest,
       );
     }
@@ -165,22 +175,22 @@ export class EventSearch<S, I> {
    * only the configurations that certainly remain possible.
    */
   resolve(from: readonly Configuration<S>[], operation: OnlineOperation<S, I>): readonly Configuration<S>[] {
-    const { slot, assumedEffect: asked, action, call } = operation;
-    if (!action || (asked && isSameAction(asked, action))) return from;
-    const resolved: Configuration<S>[] = [];
+    const { slot, assumedEffect, action, call } = operation;
+    if (!action || (assumedEffect && isSameAction(assumedEffect, action))) return from;
+    const resolvedConfigurations: Configuration<S>[] = [];
     for (const configuration of from) {
-      const mark = slotStatusAfterResult(configuration, slot, call, asked, action);
-      if (mark !== undefined) resolved.push(configuration.withSlot(slot, mark));
+      const mark = slotStatusAfterResult(configuration, slot, call, assumedEffect, action);
+      if (mark !== undefined) resolvedConfigurations.push(configuration.withSlot(slot, mark));
     }
-    return resolved;
+    return resolvedConfigurations;
   }
 
   /**
    * Returns the configurations in which the failed operation in slot `slot` did not take effect, and frees that slot.
    */
   withoutFailed(from: readonly Configuration<S>[], slot: number): readonly Configuration<S>[] {
-    const kept = from.filter(({ slots }) => slots[slot] !== LINEARIZED);
-    return mapIfChanged(kept, (configuration) => configuration.withSlot(slot, PENDING));
+    const keptConfigurations = from.filter(({ slots }) => slots[slot] !== LINEARIZED);
+    return mapIfChanged(keptConfigurations, (configuration) => configuration.withSlot(slot, PENDING));
   }
 }
 
@@ -199,7 +209,7 @@ function slotStatusAfterResult<S>(
   if (asked?.from === action.from && action.kind === CAS) return mark === LINEARIZED ? LINEARIZED : PENDING;
   if (mark === LINEARIZED) return undefined;
   if (!action.isPure) return PENDING;
-  return configuration.visited(call, (state) => action.result(state) !== undefined) ? LINEARIZED : PENDING;
+  return configuration.hasVisited(call, (state) => action.result(state) !== undefined) ? LINEARIZED : PENDING;
 }
 
 /** Like `Array.map`, but returns the original array if no item changes. */

@@ -60,30 +60,30 @@ export class Expansion<S, I> {
   constructor(
     model: Pick<Model<S>, 'lineage'>,
     states: StatePool<S>,
-    open: OpenOperations<S, I>,
-    unknown: UnknownOperations<S>,
+    openOperations: OpenOperations<S, I>,
+    unknownOperations: UnknownOperations<S>,
   ) {
     this.#model = model;
     this.#states = states;
-    this.#openOperations = open;
-    this.#unknownOperations = unknown;
+    this.#openOperations = openOperations;
+    this.#unknownOperations = unknownOperations;
   }
 
   /**
    * Calls `take` with each configuration that can follow `from` once the operation `deadline` has returned, most
    * promising first. Some of these configurations may be redundant. Returns false if the search needed more than
-   * `steps` steps. Unless `exact` is set, configurations that are expensive to find may be skipped.
+   * `steps` steps. Unless `isExact` is set, configurations that are expensive to find may be skipped.
    */
   run(
     from: Configuration<S>,
     deadline: OnlineOperation<S, I>,
     moment: ComparisonContext<S, I>,
-    { steps, exact }: { readonly steps: number; readonly exact: boolean },
+    { steps, isExact }: { readonly steps: number; readonly isExact: boolean },
     take: ConfigurationVisitor<S>,
   ): boolean {
     this.#deadline = deadline;
     this.#comparisonContext = moment;
-    this.#isExact = exact;
+    this.#isExact = isExact;
     this.#visit = take;
     this.#remainingSteps = steps;
     this.#enteredConfigurations = [];
@@ -106,8 +106,8 @@ export class Expansion<S, I> {
     if (mark === LINEARIZED) return this.#visit(from.withSlot(slot, PENDING));
     const next = action!.isPure ? undefined : action!.result(from.state);
     if (next) {
-      const taken = this.#linearize(from, action!, next, slot, undefined);
-      if (this.#visit(taken.withSlot(slot, PENDING))) return true;
+      const successor = this.#linearize(from, action!, next, slot, undefined);
+      if (this.#visit(successor.withSlot(slot, PENDING))) return true;
     }
     if (mark === MAYBE_LINEARIZED && (action!.kind !== WRITE || next !== from.state)) {
       if (this.#visit(from.withSlot(slot, PENDING))) return true;
@@ -128,37 +128,38 @@ export class Expansion<S, I> {
   }
 
   #successors(from: Configuration<S>): Configuration<S>[] {
-    const found: Configuration<S>[] = [];
+    const configurations: Configuration<S>[] = [];
     this.#openOperations.forEach((operation, slot) => {
       if (!operation?.action || operation.action.isPure || operation === this.#deadline) return;
       if (from.slots[slot] === LINEARIZED) return;
       const next = operation.action.result(from.state);
       if (!next || !this.#isUsefulStep(from, operation.action, next, slot)) return;
-      found.push(this.#linearize(from, operation.action, next, slot, undefined));
+      configurations.push(this.#linearize(from, operation.action, next, slot, undefined));
     });
     for (const one of this.#unknownCandidates()) {
-      if (found.length > this.#remainingSteps) {
+      if (configurations.length > this.#remainingSteps) {
         // An exhaustive search must not skip candidates, so report that the step limit was exceeded.
         if (this.#isExact) this.#remainingSteps = -1;
         break;
       }
-      this.#tryUnknown(from, one, found);
+      this.#tryUnknown(from, one, configurations);
     }
-    return found;
+    return configurations;
   }
 
   *#unknownCandidates(): Iterable<UnknownClass<S>> {
     const unknown = this.#unknownOperations;
-    if (this.#isAnyStateUseful) yield* unknown.all();
+    if (this.#isAnyStateUseful) yield* unknown.allClasses();
     else if (this.#isAnyLiveStateUseful || this.#predecessorStateBuckets) {
       yield* unknown.writers();
       yield* unknown.attempts();
-      const shown = new Set<UnknownClass<S>>();
+      const contributingUnknowns = new Set<UnknownClass<S>>();
       for (const state of this.#targetStates)
-        for (const one of unknown.groupsContributingTo(state)) shown.add(one);
+        for (const one of unknown.groupsContributingTo(state)) contributingUnknowns.add(one);
       if (this.#isAnyLiveStateUseful)
-        for (const one of this.#comparisonContext.lookahead!.contributingUnknowns()) shown.add(one);
-      yield* shown;
+        for (const one of this.#comparisonContext.lookahead!.contributingUnknowns())
+          contributingUnknowns.add(one);
+      yield* contributingUnknowns;
     } else {
       for (const state of this.#targetStates) {
         const writer = unknown.writerOf(state);
@@ -168,11 +169,11 @@ export class Expansion<S, I> {
     }
   }
 
-  #tryUnknown(from: Configuration<S>, one: UnknownClass<S>, found: Configuration<S>[]): void {
+  #tryUnknown(from: Configuration<S>, one: UnknownClass<S>, configurations: Configuration<S>[]): void {
     const next = one.action.result(from.state);
     if (!next || !this.#isUsefulStep(from, one.action, next, -1)) return;
     if (countOf(from.usedUnknowns, one) >= one.calledCount) return;
-    found.push(this.#linearize(from, one.action, next, -1, one));
+    configurations.push(this.#linearize(from, one.action, next, -1, one));
   }
 
   #isUsefulStep(from: Configuration<S>, { kind }: Action<S>, next: State<S>, slot: number): boolean {
@@ -198,7 +199,7 @@ export class Expansion<S, I> {
     action: Action<S>,
     state: State<S>,
     slot: number,
-    unknown: UnknownClass<S> | undefined,
+    unknownClass: UnknownClass<S> | undefined,
   ): Configuration<S> {
     const slots = padWithPending(from.slots, this.#openOperations.length);
     if (slot >= 0) slots[slot] = LINEARIZED;
@@ -216,8 +217,8 @@ export class Expansion<S, I> {
     }
     const { at } = this.#comparisonContext;
     const path = state === from.state ? from.path : { state, at, previous: from.path };
-    const spent = unknown ? withUsedUnknown(from.usedUnknowns, unknown) : from.usedUnknowns;
-    return new Configuration(slots, spent, path, this.#isDead(state, slots));
+    const usedUnknowns = unknownClass ? withUsedUnknown(from.usedUnknowns, unknownClass) : from.usedUnknowns;
+    return new Configuration(slots, usedUnknowns, path, this.#isDead(state, slots));
   }
 
   #isDead(state: State<S>, slots: readonly number[]): boolean {
@@ -235,8 +236,8 @@ export class Expansion<S, I> {
   }
 
   #findTargetStates({ slots, state }: Configuration<S>): void {
-    const wanted = this.#targetStates;
-    wanted.clear();
+    const targetStates = this.#targetStates;
+    targetStates.clear();
     this.#isAnyStateUseful = false;
     this.#isAnyLiveStateUseful = false;
     let updates = this.#unknownOperations.hasOthers;
@@ -250,7 +251,7 @@ export class Expansion<S, I> {
         case CAS:
           // Try to reach the required state even if the operation is legal now, because a path that leaves the state
           // and comes back may linearize more operations.
-          wanted.add(action.from!);
+          targetStates.add(action.from!);
           break;
         case FAILED_CAS:
           // A failed compare-and-set is legal in every state but the one it expected, so any state change may help. No
@@ -271,7 +272,7 @@ export class Expansion<S, I> {
       }
     }
     this.#predecessorStateBuckets = undefined;
-    if (this.#isAnyStateUseful || (wanted.size === 0 && !this.#isAnyLiveStateUseful)) return;
+    if (this.#isAnyStateUseful || (targetStates.size === 0 && !this.#isAnyLiveStateUseful)) return;
     for (const { action } of this.#unknownOperations.otherGroups())
       if (action.kind === OPAQUE) this.#isAnyStateUseful = true;
     if (!updates) this.#extendTargets();
@@ -297,13 +298,13 @@ export class Expansion<S, I> {
    * write a state in the set, the state that it expects is added too.
    */
   #extendTargets(): void {
-    const wanted = this.#targetStates;
+    const targetStates = this.#targetStates;
     // Set iteration also visits the entries that are added during the loop.
-    for (const state of wanted) {
-      for (const { action } of this.#unknownOperations.attemptsTo(state)) wanted.add(action.from!);
+    for (const state of targetStates) {
+      for (const { action } of this.#unknownOperations.attemptsTo(state)) targetStates.add(action.from!);
       for (const operation of this.#openOperations) {
         const action = operation?.action;
-        if (action?.kind === UNKNOWN_CAS && action.to === state) wanted.add(action.from!);
+        if (action?.kind === UNKNOWN_CAS && action.to === state) targetStates.add(action.from!);
       }
     }
   }
@@ -315,16 +316,16 @@ export class Expansion<S, I> {
    * `#targetStates`.
    */
   #extendTargetsByLineage(lineage: (state: S) => Iterable<S>): void {
-    const wanted = this.#targetStates;
+    const targetStates = this.#targetStates;
     const origins = new Set<unknown>();
     const attempts = [...this.#unknownOperations.attempts()].map(({ action }) => action);
     for (const operation of this.#openOperations)
       if (operation?.action?.kind === UNKNOWN_CAS) attempts.push(operation.action);
     // Set iteration also visits the entries that are added during the loop.
-    for (const state of wanted) {
+    for (const state of targetStates) {
       for (const origin of lineage(state.value)) origins.add(this.#states.bucketOf(origin));
       for (const { from, to } of attempts)
-        if (origins.has(this.#states.bucketOf(to!.value))) wanted.add(from!);
+        if (origins.has(this.#states.bucketOf(to!.value))) targetStates.add(from!);
     }
     this.#predecessorStateBuckets = origins;
   }

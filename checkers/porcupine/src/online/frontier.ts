@@ -15,12 +15,12 @@ import type { UnknownOperations } from './unknown.ts';
 
 export type OpenOperations<S, I> = readonly (OnlineOperation<S, I> | undefined)[];
 
-/** Context for comparing configurations, either at an event or just after it (`since` is later than `at`). */
+/** Context for comparing configurations, either at an event or just after it (`sinceEvent` is later than `at`). */
 export interface ComparisonContext<S, I> {
-  readonly open: OpenOperations<S, I>;
+  readonly openOperations: OpenOperations<S, I>;
   readonly lookahead: Lookahead<S, I> | undefined;
   readonly at: number;
-  readonly since: number;
+  readonly sinceEvent: number;
 }
 
 export class Frontier<S, I> {
@@ -28,9 +28,9 @@ export class Frontier<S, I> {
   readonly #unknownOperations: UnknownOperations<S>;
   readonly #configurations: Configuration<S>[] = [];
 
-  constructor(moment: ComparisonContext<S, I>, unknown: UnknownOperations<S>) {
+  constructor(moment: ComparisonContext<S, I>, unknownOperations: UnknownOperations<S>) {
     this.#comparisonContext = moment;
-    this.#unknownOperations = unknown;
+    this.#unknownOperations = unknownOperations;
   }
 
   get configurations(): readonly Configuration<S>[] {
@@ -41,13 +41,14 @@ export class Frontier<S, I> {
     return this.#configurations.length;
   }
 
-  add(added: Configuration<S>): void {
+  add(addedConfiguration: Configuration<S>): void {
     const all = this.#configurations;
-    for (const known of all) if (this.#subsumes(known, added)) return;
-    let kept = 0;
-    for (const known of all) if (!this.#subsumes(added, known)) all[kept++] = known;
-    all.length = kept;
-    all.push(added);
+    for (const existing of all) if (this.#subsumes(existing, addedConfiguration)) return;
+    let keptCount = 0;
+    for (const existing of all)
+      if (!this.#subsumes(addedConfiguration, existing)) all[keptCount++] = existing;
+    all.length = keptCount;
+    all.push(addedConfiguration);
   }
 
   #subsumes(a: Configuration<S>, b: Configuration<S>): boolean {
@@ -89,19 +90,19 @@ export function coversConfiguration<S, I>(
 }
 
 function coversSlots<S, I>(
-  { open, lookahead, at, since }: ComparisonContext<S, I>,
+  { openOperations, lookahead, at, sinceEvent }: ComparisonContext<S, I>,
   a: Configuration<S>,
   b: Configuration<S>,
   free: number,
 ): boolean {
-  for (let slot = 0; slot < open.length; slot++) {
+  for (let slot = 0; slot < openOperations.length; slot++) {
     const mark = a.slots[slot] ?? PENDING;
     if (mark === (b.slots[slot] ?? PENDING) || mark === MAYBE_LINEARIZED) continue;
-    const operation = open[slot];
+    const operation = openOperations[slot];
     const action = operation?.action;
     if (!action) return false;
     if (mark === LINEARIZED) {
-      if (action.isPure || lookahead?.doneSubsumesPending(operation, a.slots, at, since)) continue;
+      if (action.isPure || lookahead?.doneSubsumesPending(operation, a.slots, at, sinceEvent)) continue;
     } else if (
       free === ALLOW_EXTRA_ALWAYS_LEGAL ? action.isTotal : free > 0 && keepsStateUnobserved(action.kind)
     )

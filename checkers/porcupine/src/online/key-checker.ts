@@ -36,9 +36,9 @@ import type { OnlineKeyVerdict, OnlineOptions, OnlineUnknownReason } from './res
 import { StatePool, type State } from './state-pool.ts';
 import { UnknownOperations, type UnknownClass } from './unknown.ts';
 
-const DEFAULT_MEMORY = 2 ** 26;
+const DEFAULT_MEMORY_BYTES = 2 ** 26;
 const DEFAULT_MAX_CONFIGURATIONS = 2000;
-const BEAM_SEARCH_LIMITS: SearchLimits = { width: 16, steps: 64, exact: false };
+const BEAM_SEARCH_LIMITS: SearchLimits = { width: 16, steps: 64, isExact: false };
 const DEFAULT_CHUNK_SIZE = 64;
 /**
  * How many chunks of events may accumulate while the checker waits for a read. A read limits the possible states, which
@@ -81,12 +81,17 @@ export class KeyChecker<S, I, O> {
     this.#key = key;
     this.#model = model;
     this.#keys = keys;
-    this.#memory = options.memory ?? DEFAULT_MEMORY;
+    this.#memory = options.memory ?? DEFAULT_MEMORY_BYTES;
     this.#checkpointThreshold = this.#chunkSize = options.chunk ?? DEFAULT_CHUNK_SIZE;
     const width = options.maxConfigurations ?? DEFAULT_MAX_CONFIGURATIONS;
-    this.#exactLimits = { width, steps: width, exact: true };
+    this.#exactLimits = { width, steps: width, isExact: true };
     this.#states = new StatePool(model);
-    const expansion = new Expansion(model, this.#states, this.#recentEvents.open, this.#unknownOperations);
+    const expansion = new Expansion(
+      model,
+      this.#states,
+      this.#recentEvents.openOperations,
+      this.#unknownOperations,
+    );
     this.#eventSearch = new EventSearch(this.#recentEvents, this.#unknownOperations, expansion);
     const path = { state: this.#states.intern(model.init()), at: 0, previous: undefined };
     this.#eventSearch.addSteps(MAX_ACCUMULATED_STEPS, MAX_ACCUMULATED_STEPS);
@@ -122,13 +127,15 @@ export class KeyChecker<S, I, O> {
 
   call(id: number, input: I): OnlineOperation<S, I> {
     const slot = this.#freeSlots.pop() ?? this.#slots++;
-    const asked = this.#finalVerdict ? undefined : actionOf(this.#model, this.#states, input, undefined);
+    const assumedEffect = this.#finalVerdict
+      ? undefined
+      : actionOf(this.#model, this.#states, input, undefined);
     const operation = new OnlineOperation<S, I>(
       id,
       input,
       slot,
       this.#recentEvents.end,
-      asked,
+      assumedEffect,
       this.#frontier,
     );
     if (!this.#finalVerdict) this.#append({ kind: 'call', operation });
@@ -156,7 +163,11 @@ export class KeyChecker<S, I, O> {
     operation.status = 'unknown';
     const { action, input, id } = operation;
     if (action)
-      operation.unknown = this.#unknownOperations.classOf(action, () => String(this.#keys.intern(input)), id);
+      operation.unknownClass = this.#unknownOperations.classOf(
+        action,
+        () => String(this.#keys.intern(input)),
+        id,
+      );
     this.#append({ kind: 'unknown', operation });
   }
 
@@ -193,9 +204,9 @@ export class KeyChecker<S, I, O> {
     if (operation.configurationsBeforeCall.length > 0) {
       recent.rewind(operation.call);
       let from = operation.configurationsBeforeCall;
-      for (const open of recent.open) if (open) from = this.#eventSearch.resolve(from, open);
+      for (const open of recent.openOperations) if (open) from = this.#eventSearch.resolve(from, open);
       for (let slot = 0; slot < this.#slots; slot++)
-        if (!recent.open[slot]) from = this.#eventSearch.withoutFailed(from, slot);
+        if (!recent.openOperations[slot]) from = this.#eventSearch.withoutFailed(from, slot);
       this.#frontier = this.#eventSearch.run(from, recent.end, BEAM_SEARCH_LIMITS);
       recent.seekToEnd();
       if (this.#frontier.length > 0) return;
@@ -214,7 +225,7 @@ export class KeyChecker<S, I, O> {
         this.#frontier = this.#frontier.slice(0, BEAM_SEARCH_LIMITS.width);
     } catch (error) {
       if (!(error instanceof TooManyConfigurations)) throw error;
-      this.#finishWithUnknownVerdict('configurations', error.costly);
+      this.#finishWithUnknownVerdict('configurations', error.costlyOperationIds);
     }
     recent.seekToEnd();
   }
@@ -249,7 +260,7 @@ export class KeyChecker<S, I, O> {
       );
     } catch (error) {
       if (!(error instanceof TooManyConfigurations)) throw error;
-      this.#finishWithUnknownVerdict('configurations', error.costly);
+      this.#finishWithUnknownVerdict('configurations', error.costlyOperationIds);
     }
     recent.seekToEnd();
     if (this.#finalVerdict) return;
@@ -266,7 +277,7 @@ export class KeyChecker<S, I, O> {
 
   #oldestPendingCall(): number {
     let oldest = this.#recentEvents.end;
-    for (const open of this.#recentEvents.open) if (open && open.call < oldest) oldest = open.call;
+    for (const open of this.#recentEvents.openOperations) if (open && open.call < oldest) oldest = open.call;
     return oldest;
   }
 
@@ -278,20 +289,22 @@ export class KeyChecker<S, I, O> {
     const [first, ...others] = this.#baseConfigurations;
     const settled = new Map<UnknownClass<S>, number>();
     for (const one of new Set(first!.usedUnknowns)) {
-      const least = others.reduce(
-        (count, { usedUnknowns: spent }) => Math.min(count, countOf(spent, one)),
+      const minCount = others.reduce(
+        (count, { usedUnknowns }) => Math.min(count, countOf(usedUnknowns, one)),
         countOf(first!.usedUnknowns, one),
       );
-      if (least > 0) settled.set(one, least);
+      if (minCount > 0) settled.set(one, minCount);
     }
     if (settled.size === 0) return;
     this.#baseConfigurations = this.#baseConfigurations.map((configuration) =>
-      withoutSettled(configuration, settled)!,
+      withoutSettledUnknowns(configuration, settled)!,
     );
     // Drop the current configurations in which the discarded operations did not take effect. These configurations are
     // redundant, and `#frontier` need not be complete.
-    this.#frontier = this.#frontier.flatMap((configuration) => withoutSettled(configuration, settled) ?? []);
-    for (const open of this.#recentEvents.open) if (open) open.configurationsBeforeCall = [];
+    this.#frontier = this.#frontier.flatMap(
+      (configuration) => withoutSettledUnknowns(configuration, settled) ?? [],
+    );
+    for (const open of this.#recentEvents.openOperations) if (open) open.configurationsBeforeCall = [];
     for (const [one, count] of settled) {
       one.calledCount -= count;
       if (one.calledCount === 0) this.#unknownOperations.forget(one);
@@ -302,7 +315,7 @@ export class KeyChecker<S, I, O> {
   *#retainedConfigurations(): IterableIterator<Configuration<S>> {
     yield* this.#baseConfigurations;
     yield* this.#frontier;
-    for (const open of this.#recentEvents.open) if (open) yield* open.configurationsBeforeCall;
+    for (const open of this.#recentEvents.openOperations) if (open) yield* open.configurationsBeforeCall;
   }
 
   #sweepStates(): void {
@@ -314,10 +327,11 @@ export class KeyChecker<S, I, O> {
     for (const { path } of this.#retainedConfigurations()) {
       for (let visit: VisitedState<S> | undefined = path; visit; visit = visit.previous) yield visit.state;
     }
-    for (const { assumedEffect: asked, action } of this.#recentEvents.operations()) {
-      for (const state of [asked?.from, asked?.to, action?.from, action?.to]) if (state) yield state;
+    for (const { assumedEffect, action } of this.#recentEvents.operations()) {
+      for (const state of [assumedEffect?.from, assumedEffect?.to, action?.from, action?.to])
+        if (state) yield state;
     }
-    for (const { action } of this.#unknownOperations.all()) {
+    for (const { action } of this.#unknownOperations.allClasses()) {
       if (action.from) yield action.from;
       if (action.to) yield action.to;
     }
@@ -332,7 +346,7 @@ export class KeyChecker<S, I, O> {
     if (this.#bytesInUse <= this.#memory) return;
     const events = this.#recentEvents.length;
     const half = this.#recentEvents.start + this.#recentEvents.length / 2;
-    const oldest = this.#recentEvents.open.filter((open) => open !== undefined && open.call < half);
+    const oldest = this.#recentEvents.openOperations.filter((open) => open !== undefined && open.call < half);
     if (events * BYTES_PER_EVENT < this.#memory / 2 || oldest.length === 0) {
       this.#finishWithUnknownVerdict('memory', costliestOperationIds(this.#baseConfigurations));
       return;
@@ -353,19 +367,20 @@ export class KeyChecker<S, I, O> {
   }
 
   #finishWithUnknownVerdict(kind: 'configurations' | 'memory', blame: readonly number[]): void {
-    const most =
+    const limitText =
       kind === 'memory'
         ? `needs more than ${Math.round(this.#memory / 2 ** 20)} MiB`
         : `has too many possible configurations (the limit is ${this.#exactLimits.width})`;
-    const which = blame.length === 0 ? '' : `; the main cause is the unknown outcome of ${blame.join(', ')}`;
+    const causeSuffix =
+      blame.length === 0 ? '' : `; the main cause is the unknown outcome of ${blame.join(', ')}`;
     this.#finishWith({
       verdict: 'unknown',
-      reason: { kind, message: `the key ${most}${which}`, costly: blame },
+      reason: { kind, message: `the key ${limitText}${causeSuffix}`, costly: blame },
     });
   }
 
-  #finishWith(ended: FinalVerdict): void {
-    this.#finalVerdict = ended;
+  #finishWith(finalVerdict: FinalVerdict): void {
+    this.#finalVerdict = finalVerdict;
     this.#baseConfigurations = this.#frontier = [];
   }
 }
@@ -381,12 +396,12 @@ function truncatePath<S>(path: VisitedState<S>, before: number): void {
  * Removes `settled` from the operations of unknown outcome that took effect in a configuration. Returns undefined if
  * some operation in `settled` did not take effect there.
  */
-function withoutSettled<S>(
-  { slots, usedUnknowns: spent, path }: Configuration<S>,
+function withoutSettledUnknowns<S>(
+  { slots, usedUnknowns, path }: Configuration<S>,
   settled: ReadonlyMap<UnknownClass<S>, number>,
 ): Configuration<S> | undefined {
   const left = new Map(settled);
-  const rest = spent.filter((one) => {
+  const rest = usedUnknowns.filter((one) => {
     const count = left.get(one) ?? 0;
     if (count > 0) left.set(one, count - 1);
     return count === 0;

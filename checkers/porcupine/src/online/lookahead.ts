@@ -50,33 +50,35 @@ export class Lookahead<S, I> {
 
   private constructor(
     limit: number,
-    open: readonly (OnlineOperation<S, I> | undefined)[],
+    openOperations: readonly (OnlineOperation<S, I> | undefined)[],
     observers: ReadonlyMap<State<S>, readonly StateObserver[]>,
-    rejected: ReadonlyMap<State<S>, number>,
-    shown: () => ReadonlySet<UnknownClass<S>>,
+    lastRejectedAt: ReadonlyMap<State<S>, number>,
+    contributingUnknowns: () => ReadonlySet<UnknownClass<S>>,
   ) {
     this.limit = limit;
-    this.#openOperations = open;
+    this.#openOperations = openOperations;
     this.#observers = observers;
-    this.#lastRejectedAt = rejected;
-    this.#lastRejectionEvent = Math.max(-1, ...rejected.values());
-    this.#observedAppends = memoized(shown);
+    this.#lastRejectedAt = lastRejectedAt;
+    this.#lastRejectionEvent = Math.max(-1, ...lastRejectedAt.values());
+    this.#observedAppends = memoized(contributingUnknowns);
   }
 
   /**
    * Builds the lookahead for checking all stored events or, if `settled` is given, for computing a checkpoint before
-   * that event. All operations called before `settled` must have ended, and the cursor of `recent` must be at the
+   * that event. All operations called before `settled` must have ended, and the cursor of `recentEvents` must be at the
    * start. Returns undefined if no lookahead is possible.
    */
   static build<S, I>(
     model: Pick<Model<S>, 'lineage'>,
     states: StatePool<S>,
-    recent: RecentEvents<S, I>,
-    unknown: UnknownOperations<S>,
+    recentEvents: RecentEvents<S, I>,
+    unknownOperations: UnknownOperations<S>,
     settled?: number,
   ): Lookahead<S, I> | undefined {
-    const operations = [...recent.calls()].filter(({ action, status }) => action && status !== 'failed');
-    let limit = recent.end;
+    const operations = [...recentEvents.calls()].filter(
+      ({ action, status }) => action && status !== 'failed',
+    );
+    let limit = recentEvents.end;
     let known = operations;
     if (settled !== undefined) {
       const last = lastRead(operations, settled);
@@ -84,7 +86,9 @@ export class Lookahead<S, I> {
       limit = last.call;
       known = operations.filter(({ call }) => call < last.end);
     }
-    const lasting = [...unknown.attempts(), ...unknown.otherGroups()].map(({ action }) => action);
+    const lasting = [...unknownOperations.attempts(), ...unknownOperations.otherGroups()].map(
+      ({ action }) => action,
+    );
     const actions = [...known.map(({ action }) => action!), ...lasting];
     if (actions.some(({ kind }) => kind === PURE || kind === OPAQUE)) return undefined;
     const grows = actions.some(({ kind }) => kind === UPDATE);
@@ -120,11 +124,11 @@ export class Lookahead<S, I> {
       const { action, slot, call } = operation;
       note(action!, { slot: grows ? NO_SLOT : slot, call, end: latestEffectEvent(operation) });
     }
-    const shown = (): ReadonlySet<UnknownClass<S>> => {
+    const contributingUnknowns = (): ReadonlySet<UnknownClass<S>> => {
       const seen = new Set(actions.flatMap(({ from }) => from ?? []));
-      return new Set([...seen].flatMap((state) => [...unknown.groupsContributingTo(state)]));
+      return new Set([...seen].flatMap((state) => [...unknownOperations.groupsContributingTo(state)]));
     };
-    return new Lookahead(limit, recent.open, observers, rejected, shown);
+    return new Lookahead(limit, recentEvents.openOperations, observers, rejected, contributingUnknowns);
   }
 
   /** Returns the append-like operations of unknown outcome that may have contributed to an observed state. */
@@ -133,14 +137,15 @@ export class Lookahead<S, I> {
   }
 
   /**
-   * Returns whether no operation can observe the state at or after event `since`. Operations that `slots` marks as
+   * Returns whether no operation can observe the state at or after event `sinceEvent`. Operations that `slots` marks as
    * linearized do not count.
    */
-  isDead(state: State<S>, slots: readonly number[], at: number, since: number): boolean {
+  isDead(state: State<S>, slots: readonly number[], at: number, sinceEvent: number): boolean {
     if (at >= this.limit) return false;
     const observers = this.#observers.get(state);
     return !observers?.some(
-      ({ slot, call, end }) => end >= since && !(slot !== NO_SLOT && call < at && slots[slot] === LINEARIZED),
+      ({ slot, call, end }) =>
+        end >= sinceEvent && !(slot !== NO_SLOT && call < at && slots[slot] === LINEARIZED),
     );
   }
 
@@ -164,10 +169,10 @@ export class Lookahead<S, I> {
     { action, status, end }: OnlineOperation<S, I>,
     slots: readonly number[],
     at: number,
-    since: number,
+    sinceEvent: number,
   ): boolean {
     if (action?.kind !== WRITE || status !== 'returned' || end >= this.limit) return false;
-    return this.#lastRejectionEvent < at && this.isDead(action.to!, slots, at, since);
+    return this.#lastRejectionEvent < at && this.isDead(action.to!, slots, at, sinceEvent);
   }
 
   #isRejected(state: State<S>, at: number): boolean {
@@ -200,6 +205,6 @@ function addToList<K, V>(lists: Map<K, V[]>, key: K, value: V): void {
 }
 
 function memoized<T>(make: () => T): () => T {
-  let made: { readonly value: T } | undefined;
-  return () => (made ??= { value: make() }).value;
+  let cached: { readonly value: T } | undefined;
+  return () => (cached ??= { value: make() }).value;
 }

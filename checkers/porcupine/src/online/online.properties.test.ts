@@ -45,7 +45,7 @@ const registerGenerator: OperationGenerator<RegisterInput, RegisterOutput> = {
 const KV_VALUES = [null, '', 'a', 'b', 'ab', 1];
 const kvGenerator: OperationGenerator<KvInput, KvOutput> = {
   input(random) {
-    const f = random.weighted({ get: 3, put: 2, append: 3, delete: 1, cas: 2 });
+    const f = random.pickWeighted({ get: 3, put: 2, append: 3, delete: 1, cas: 2 });
     if (f === 'put') return { f, value: pick(random, KV_VALUES) };
     if (f === 'append') return { f, value: pick(random, ['a', 'b', '']) };
     return f === 'cas' ? { f, value: [pick(random, KV_VALUES), pick(random, KV_VALUES)] } : { f };
@@ -66,14 +66,14 @@ function randomEvents<I, O>(
   const operations = 3 + random.int(5);
   for (let id = 0; id < operations || open.length > 0;) {
     if (id < operations && (open.length === 0 || (open.length < 5 && random.int(2) === 0))) {
-      const asked = input(random);
-      open.push({ id, input: asked });
-      events.push({ kind: 'call', id, process: id, input: asked });
+      const drawnInput = input(random);
+      open.push({ id, input: drawnInput });
+      events.push({ kind: 'call', id, process: id, input: drawnInput });
       id++;
       continue;
     }
     const [ended] = open.splice(random.int(open.length), 1);
-    switch (random.weighted({ open: 3, unknown: 3, fail: 2, return: 12 })) {
+    switch (random.pickWeighted({ open: 3, unknown: 3, fail: 2, return: 12 })) {
       case 'unknown':
         events.push({ kind: 'unknown', id: ended!.id });
         break;
@@ -118,9 +118,9 @@ function expectBruteForceAgrees<S, I, O>(
       const violation = checker.push(event);
       const prefix = events.slice(0, at + 1);
       const expected = isLinearizable(model, operationsOf(prefix));
-      const shown = `seed ${seed}\n${prefix.map((one) => JSON.stringify(one)).join('\n')}`;
-      expect(checker.verdict().verdict, shown).toBe(expected ? 'valid' : 'invalid');
-      expect(violation, shown).toEqual(expected ? undefined : { key: '', operation: event.id });
+      const failureContext = `seed ${seed}\n${prefix.map((one) => JSON.stringify(one)).join('\n')}`;
+      expect(checker.verdict().verdict, failureContext).toBe(expected ? 'valid' : 'invalid');
+      expect(violation, failureContext).toEqual(expected ? undefined : { key: '', operation: event.id });
       if (expected) continue;
       invalid++;
       break;
@@ -133,7 +133,7 @@ function withoutHints<S, I, O>({ name, init, step, equal, hash }: Model<S, I, O>
   return { name, init, step, ...(equal && { equal }), ...(hash && { hash }) };
 }
 
-describe('after each event of a random history, the verdict is that of the definition', () => {
+describe('the online verdict after each event, compared with brute force', () => {
   const HISTORIES = caseCount(3000);
   test('the online verdict of a register equals that of brute force after each event', () => {
     expect(expectBruteForceAgrees(register(), registerGenerator, HISTORIES)).toBeGreaterThan(HISTORIES / 4);
@@ -169,10 +169,10 @@ function mutate(history: readonly KvOperation[], random: Random): KvOperation[] 
 
 describe('histories of a correct store', () => {
   const sizes: readonly Omit<SimulationSettings, 'seed' | 'weights'>[] = [
-    { operations: 2_000, clients: 10, keys: 2, unknown: 0 },
-    { operations: 2_000, clients: 10, keys: 2, unknown: 0.01 },
-    { operations: 2_000, clients: 20, keys: 5, unknown: 0.05 },
-    { operations: 300, clients: 5, keys: 1, unknown: 0.05, values: 4 },
+    { operations: 2_000, clients: 10, keys: 2, unknownOutcomeShare: 0 },
+    { operations: 2_000, clients: 10, keys: 2, unknownOutcomeShare: 0.01 },
+    { operations: 2_000, clients: 20, keys: 5, unknownOutcomeShare: 0.05 },
+    { operations: 300, clients: 5, keys: 1, unknownOutcomeShare: 0.05, values: 4 },
   ];
 
   test(
@@ -213,7 +213,7 @@ describe('histories of a correct store', () => {
           clients: 2 + random.int(5),
           keys: 1,
           weights: pick(random, mixes),
-          unknown: pick(random, [0, 0.05, 0.15]),
+          unknownOutcomeShare: pick(random, [0, 0.05, 0.15]),
           ...(random.int(2) === 0 && { values: 2 + random.int(4) }),
         }),
         random,
@@ -221,12 +221,14 @@ describe('histories of a correct store', () => {
       const checker = online(kv(), { chunk: pick(random, [1, 2, 4, 8, 16]) });
       const events = eventsOf(history);
       const at = events.findIndex((event) => checker.push(event) !== undefined);
-      const shown = `seed ${seed}`;
-      expect(checker.verdict().verdict, shown).toBe(checkOperations(kv(), history).verdict);
+      const failureContext = `seed ${seed}`;
+      expect(checker.verdict().verdict, failureContext).toBe(checkOperations(kv(), history).verdict);
       if (at < 0) continue;
       invalid++;
-      expect(checkOperations(kv(), operationsOf(events.slice(0, at + 1))).verdict, shown).toBe('invalid');
-      expect(checkOperations(kv(), operationsOf(events.slice(0, at))).verdict, shown).toBe('valid');
+      expect(checkOperations(kv(), operationsOf(events.slice(0, at + 1))).verdict, failureContext).toBe(
+        'invalid',
+      );
+      expect(checkOperations(kv(), operationsOf(events.slice(0, at))).verdict, failureContext).toBe('valid');
     }
     expect(invalid).toBeGreaterThan(caseCount(200));
   });

@@ -34,7 +34,7 @@ function expectNoViolation(events: readonly RegisterEvent[]): void {
   expect(responsesTo(events)).toEqual(events.map(() => 'ok'));
 }
 
-describe('a violation is named with the event that completes it', () => {
+describe('the event at which the online check reports a violation', () => {
   test('the online check reports a stale read at its completion', () =>
     expectViolation(
       [write(0, 1), returns(0), write(1, 2), returns(1), read(2), returns(2, { value: 1 })],
@@ -156,19 +156,26 @@ describe('limits of the online check', () => {
 
 test('the memory of the online check does not grow with the length of the history', () => {
   const weights = { get: 5, put: 3, cas: 2, append: 0, delete: 0 };
-  const history = simulate({ seed: 1, operations: 20_000, clients: 20, keys: 4, weights, unknown: 0 });
+  const history = simulate({
+    seed: 1,
+    operations: 20_000,
+    clients: 20,
+    keys: 4,
+    weights,
+    unknownOutcomeShare: 0,
+  });
   const checker = online(kv());
-  let early = 0;
-  let late = 0;
+  let earlyPeak = 0;
+  let latePeak = 0;
   const events = eventsOf(history);
   events.forEach((event, i) => {
     checker.push(event);
     if (i % 100 > 0) return;
     const { configurations, states, events: recent } = checker.held();
-    if (i < events.length / 4) early = Math.max(early, configurations + states + recent);
-    else late = Math.max(late, configurations + states + recent);
+    if (i < events.length / 4) earlyPeak = Math.max(earlyPeak, configurations + states + recent);
+    else latePeak = Math.max(latePeak, configurations + states + recent);
   });
   expect(checker.verdict().verdict).toBe('valid');
-  expect(late).toBeLessThan(early * 2);
-  expect(late).toBeLessThan(5_000);
+  expect(latePeak).toBeLessThan(earlyPeak * 2);
+  expect(latePeak).toBeLessThan(5_000);
 });

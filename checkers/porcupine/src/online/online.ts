@@ -47,11 +47,11 @@ export function online<S, I, O>(model: Model<S, I, O>, options: OnlineOptions = 
   const keys = new KeyInterner();
 
   const checkerOf = (key: string): KeyChecker<S, I, O> => {
-    const known = checkers.get(key);
-    if (known) return known;
-    const made = new KeyChecker(key, model, keys, options);
-    checkers.set(key, made);
-    return made;
+    const existing = checkers.get(key);
+    if (existing) return existing;
+    const keyChecker = new KeyChecker(key, model, keys, options);
+    checkers.set(key, keyChecker);
+    return keyChecker;
   };
 
   const call = (id: number, input: I): void => {
@@ -86,10 +86,10 @@ export function online<S, I, O>(model: Model<S, I, O>, options: OnlineOptions = 
     },
     held() {
       const sum = { configurations: 0, states: 0, events: 0 };
-      for (const { retainedCounts: held } of checkers.values()) {
-        sum.configurations += held.configurations;
-        sum.states += held.states;
-        sum.events += held.events;
+      for (const { retainedCounts } of checkers.values()) {
+        sum.configurations += retainedCounts.configurations;
+        sum.states += retainedCounts.states;
+        sum.events += retainedCounts.events;
       }
       return sum;
     },

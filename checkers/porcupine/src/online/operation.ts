@@ -27,7 +27,7 @@ export class OnlineOperation<S, I> {
   /** The operation's effect as currently known, or undefined if the operation imposes no constraint. */
   action: Action<S> | undefined;
   /** The group of operations with the same effect. Set if the outcome is unknown and the state may change. */
-  unknown: UnknownClass<S> | undefined;
+  unknownClass: UnknownClass<S> | undefined;
   /**
    * Some of the search configurations just before the call, from which a replay can start. Kept only while the
    * operation is pending.
@@ -39,16 +39,16 @@ export class OnlineOperation<S, I> {
     input: I,
     slot: number,
     call: number,
-    asked: Action<S> | undefined,
-    before: readonly Configuration<S>[],
+    assumedEffect: Action<S> | undefined,
+    configurationsBeforeCall: readonly Configuration<S>[],
   ) {
     this.id = id;
     this.input = input;
     this.slot = slot;
     this.call = call;
-    this.assumedEffect = asked;
-    this.action = asked;
-    this.configurationsBeforeCall = before;
+    this.assumedEffect = assumedEffect;
+    this.action = assumedEffect;
+    this.configurationsBeforeCall = configurationsBeforeCall;
   }
 }
 

@@ -7,7 +7,7 @@ import type { OnlineEvent, OnlineOperation } from './operation.ts';
 
 export class RecentEvents<S, I> {
   /** The operations that are pending at the cursor, indexed by slot. */
-  readonly open: (OnlineOperation<S, I> | undefined)[] = [];
+  readonly openOperations: (OnlineOperation<S, I> | undefined)[] = [];
   #events: OnlineEvent<S, I>[] = [];
   /** Positions of the first retained event and of the next event at the cursor. */
   #start = 0;
@@ -29,7 +29,7 @@ export class RecentEvents<S, I> {
     return this.#events.length;
   }
 
-  get next(): OnlineEvent<S, I> {
+  get nextEvent(): OnlineEvent<S, I> {
     return this.#events[this.#position - this.#start]!;
   }
 
@@ -38,35 +38,35 @@ export class RecentEvents<S, I> {
     this.#events.push(event);
   }
 
-  forward(): void {
-    const { kind, operation } = this.next;
+  advance(): void {
+    const { kind, operation } = this.nextEvent;
     this.#position++;
     if (operation.status === 'failed') return;
-    if (kind === 'call') this.open[operation.slot] = operation;
-    else this.open[operation.slot] = undefined;
-    if (kind === 'unknown' && operation.unknown) operation.unknown.calledCount++;
+    if (kind === 'call') this.openOperations[operation.slot] = operation;
+    else this.openOperations[operation.slot] = undefined;
+    if (kind === 'unknown' && operation.unknownClass) operation.unknownClass.calledCount++;
   }
 
   /** Moves the cursor back to `at`. Any operation that failed in between must already have the status `failed`. */
   rewind(at: number): void {
     while (this.#position > at) {
       this.#position--;
-      const { kind, operation } = this.next;
+      const { kind, operation } = this.nextEvent;
       if (operation.status === 'failed') continue;
-      if (kind === 'call') this.open[operation.slot] = undefined;
-      else this.open[operation.slot] = operation;
-      if (kind === 'unknown' && operation.unknown) operation.unknown.calledCount--;
+      if (kind === 'call') this.openOperations[operation.slot] = undefined;
+      else this.openOperations[operation.slot] = operation;
+      if (kind === 'unknown' && operation.unknownClass) operation.unknownClass.calledCount--;
     }
   }
 
   /** Moves the cursor to the end. */
   seekToEnd(): void {
-    while (this.#position < this.end) this.forward();
+    while (this.#position < this.end) this.advance();
   }
 
   /** Removes a pending operation that never took effect. The cursor must be at the end. */
   remove(operation: OnlineOperation<S, I>): void {
-    this.open[operation.slot] = undefined;
+    this.openOperations[operation.slot] = undefined;
   }
 
   /** Discards the events before position `before`. */
@@ -77,12 +77,12 @@ export class RecentEvents<S, I> {
 
   /** Yields the operations pending at the cursor, then the operations of all retained call events. */
   *calls(): IterableIterator<OnlineOperation<S, I>> {
-    for (const operation of this.open) if (operation) yield operation;
+    for (const operation of this.openOperations) if (operation) yield operation;
     for (const { kind, operation } of this.#events) if (kind === 'call') yield operation;
   }
 
   *operations(): IterableIterator<OnlineOperation<S, I>> {
-    for (const operation of this.open) if (operation) yield operation;
+    for (const operation of this.openOperations) if (operation) yield operation;
     for (const { operation } of this.#events) yield operation;
   }
 }

@@ -43,8 +43,8 @@ export class StatePool<S> {
     if (bucket instanceof State) {
       if (this.#equal(bucket.value, value)) return bucket;
     } else {
-      const known = bucket?.find((state) => this.#equal(state.value, value));
-      if (known) return known;
+      const existing = bucket?.find((state) => this.#equal(state.value, value));
+      if (existing) return existing;
     }
     const state = new State(value);
     this.#addToBucket(key, bucket, state);

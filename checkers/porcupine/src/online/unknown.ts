@@ -34,27 +34,27 @@ export class UnknownOperations<S> {
   classOf(action: Action<S>, key: () => string, example: number): UnknownClass<S> {
     switch (action.kind) {
       case WRITE: {
-        const known = this.#writers.get(action.to!);
-        if (known) return known;
-        const made = new UnknownClass(this.#classes++, action, '', example);
-        this.#writers.set(action.to!, made);
-        return made;
+        const existing = this.#writers.get(action.to!);
+        if (existing) return existing;
+        const unknownClass = new UnknownClass(this.#classes++, action, '', example);
+        this.#writers.set(action.to!, unknownClass);
+        return unknownClass;
       }
       case UNKNOWN_CAS: {
-        const alike = this.#attempts.get(action.to!) ?? [];
-        const known = alike.find((other) => other.action.from === action.from);
-        if (known) return known;
-        const made = new UnknownClass(this.#classes++, action, '', example);
-        this.#attempts.set(action.to!, [...alike, made]);
-        return made;
+        const attempts = this.#attempts.get(action.to!) ?? [];
+        const existing = attempts.find((other) => other.action.from === action.from);
+        if (existing) return existing;
+        const unknownClass = new UnknownClass(this.#classes++, action, '', example);
+        this.#attempts.set(action.to!, [...attempts, unknownClass]);
+        return unknownClass;
       }
       default: {
         const name = `${action.kind} ${key()}`;
-        const known = this.#otherClasses.get(name);
-        if (known) return known;
-        const made = new UnknownClass(this.#classes++, action, name, example);
-        this.#otherClasses.set(name, made);
-        return made;
+        const existing = this.#otherClasses.get(name);
+        if (existing) return existing;
+        const unknownClass = new UnknownClass(this.#classes++, action, name, example);
+        this.#otherClasses.set(name, unknownClass);
+        return unknownClass;
       }
     }
   }
@@ -85,14 +85,14 @@ export class UnknownOperations<S> {
   }
 
   *attempts(): IterableIterator<UnknownClass<S>> {
-    for (const alike of this.#attempts.values()) yield* alike;
+    for (const attempts of this.#attempts.values()) yield* attempts;
   }
 
   writers(): IterableIterator<UnknownClass<S>> {
     return this.#writers.values();
   }
 
-  *all(): IterableIterator<UnknownClass<S>> {
+  *allClasses(): IterableIterator<UnknownClass<S>> {
     yield* this.writers();
     yield* this.attempts();
     yield* this.#otherClasses.values();

@@ -24,11 +24,12 @@ export function firstDisagreement<S, I, O>(
   let state = model.init();
   let defined = definition.init();
   for (const [i, [input, output]] of operations.entries()) {
-    const what = event(input, output);
-    if (!what || (what.kind === 'insert' && numbers.has(what.element))) continue;
-    const [asked, answered] = toCollectionStep(what, numberOf);
+    const operationEvent = event(input, output);
+    if (!operationEvent || (operationEvent.kind === 'insert' && numbers.has(operationEvent.element)))
+      continue;
+    const [stepInput, answered] = toCollectionStep(operationEvent, numberOf);
     const next = model.step(state, input, output);
-    const nextDefined = definition.step(defined, asked, answered);
+    const nextDefined = definition.step(defined, stepInput, answered);
     if ((next === ILLEGAL) !== (nextDefined === ILLEGAL)) return i;
     if (next === ILLEGAL || nextDefined === ILLEGAL) continue;
     state = next;

@@ -169,14 +169,15 @@ function answersOf(
   return byFunction[f] ?? [OK_ANSWER];
 }
 
-function multiRegisterAnswers(asked: Value): readonly StepAnswer[] {
+function multiRegisterAnswers(argument: Value): readonly StepAnswer[] {
   const values = [null, 1, 2];
-  const both = values.flatMap((x) => values.map((y) => ({ x, y })));
-  if (!Array.isArray(asked)) return readAnswers('y' in Object(asked) ? both : values.map((x) => ({ x })));
-  if (asked.length === 1) return readAnswers(values.map((y) => ({ y })));
-  if (asked.length === 2) return readAnswers(values.map((x) => [['read', 'x', x], asked[1] as Value]));
+  const valuePairs = values.flatMap((x) => values.map((y) => ({ x, y })));
+  if (!Array.isArray(argument))
+    return readAnswers('y' in Object(argument) ? valuePairs : values.map((x) => ({ x })));
+  if (argument.length === 1) return readAnswers(values.map((y) => ({ y })));
+  if (argument.length === 2) return readAnswers(values.map((x) => [['read', 'x', x], argument[1] as Value]));
   return readAnswers(
-    both.map(({ x, y }) => [
+    valuePairs.map(({ x, y }) => [
       ['w', 'x', 2],
       ['r', 'x', x],
       ['r', 'y', y],

@@ -24,15 +24,15 @@ interface PlannedOperation {
   readonly isOutcomeKnown: boolean;
 }
 
-export function randomHistory(name: string, random: Random, most = 6): SmallHistory {
+export function randomHistory(name: string, random: Random, maxOperations = 6): SmallHistory {
   const domain = domains[name]!;
-  const drafts = Array.from({ length: random.int(most) + 1 }, () => planOperation(domain, random));
+  const drafts = Array.from({ length: random.int(maxOperations) + 1 }, () => planOperation(domain, random));
   const answers = correctAnswers(modelOf(name), drafts, domain, random);
   const lies = random.int(4) === 0 ? 0 : 0.5;
   return drafts.map((one, id): Operation<StepInput, StepAnswer> => {
     const { input, call } = one;
     const isKnown = one.return !== Infinity && one.isOutcomeKnown;
-    const answer = random.real() < lies ? pick(domain.answers(input), random) : answers.get(one);
+    const answer = random.fraction() < lies ? pick(domain.answers(input), random) : answers.get(one);
     return { id, process: id, input, output: isKnown ? answer : undefined, call, return: one.return };
   });
 }
@@ -45,7 +45,7 @@ function planOperation(domain: Domain, random: Random): PlannedOperation {
   return {
     call,
     return: isLost ? Infinity : call + length,
-    effectTime: isNever ? Infinity : call + random.real() * (isLost ? 10 : length),
+    effectTime: isNever ? Infinity : call + random.fraction() * (isLost ? 10 : length),
     input: pick(domain.inputs, random),
     isOutcomeKnown: random.int(20) > 0,
   };

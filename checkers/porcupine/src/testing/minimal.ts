@@ -20,7 +20,7 @@ export function whyNotMinimal<S, I, O>(
       operation.return <= blocked.return ? [operation] : withUnknownOutcome(model, operation),
     );
   const { operations, minimal } = counterexample!;
-  const ids = new Set(operations.flatMap((kept) => (kept.needed ? [kept.id] : [])));
+  const ids = new Set(operations.flatMap((operation) => (operation.needed ? [operation.id] : [])));
   const needed = seen.filter((operation) => ids.has(operation.id));
   const others = seen.filter((operation) => !ids.has(operation.id));
   if (!minimal) return 'it was not found out whether it is minimal';
@@ -36,12 +36,14 @@ export function whyNotMinimal<S, I, O>(
   return undefined;
 }
 
-/** Returns whether `needed` is non-linearizable together with every subset of `others`, including the empty subset. */
+/** Returns whether `neededOperations` is non-linearizable together with every subset of `others`, including the empty subset. */
 function isAlwaysInvalid<S, I, O>(
   model: Model<S, I, O>,
-  needed: readonly Operation<I, O>[],
+  neededOperations: readonly Operation<I, O>[],
   others: readonly Operation<I, O>[],
 ): boolean {
-  if (isLinearizable(model, needed)) return false;
-  return others.every((other, i) => isAlwaysInvalid(model, [...needed, other], others.slice(i + 1)));
+  if (isLinearizable(model, neededOperations)) return false;
+  return others.every((other, i) =>
+    isAlwaysInvalid(model, [...neededOperations, other], others.slice(i + 1)),
+  );
 }

@@ -46,8 +46,8 @@ const MUTATIONS = {
 export type Mutation = keyof typeof MUTATIONS;
 export const MUTATION_NAMES = Object.keys(MUTATIONS) as readonly Mutation[];
 
-export function mutate(history: readonly KvOperation[], how: Mutation, random: Random): KvOperation[] {
-  return MUTATIONS[how](history, random);
+export function mutate(history: readonly KvOperation[], mutation: Mutation, random: Random): KvOperation[] {
+  return MUTATIONS[mutation](history, random);
 }
 
 function isObserver({ input, output }: KvOperation): boolean {
@@ -57,10 +57,10 @@ function isObserver({ input, output }: KvOperation): boolean {
 function changeOne(
   history: readonly KvOperation[],
   random: Random,
-  which: (operation: KvOperation) => boolean,
+  predicate: (operation: KvOperation) => boolean,
   change: (operation: KvOperation) => KvOperation,
 ): KvOperation[] {
-  const some = history.filter(which);
-  const one = some[random.int(some.length)];
+  const candidates = history.filter(predicate);
+  const one = candidates[random.int(candidates.length)];
   return history.map((operation) => (operation === one ? change(operation) : operation));
 }

@@ -11,22 +11,22 @@ type InputAndOutput<I, O> = readonly [input: I, output: O | undefined];
 
 export function randomHistory<I, O>(
   random: Random,
-  most: number,
+  maxOperations: number,
   step: (random: Random) => InputAndOutput<I, O>,
 ): Operation<I, O>[] {
   const span = 3 + random.int(12);
-  return Array.from({ length: random.int(most + 1) }, (_, id) => {
+  return Array.from({ length: random.int(maxOperations + 1) }, (_, id) => {
     const [input, output] = step(random);
     const call = random.int(span);
-    const known = random.real() < 0.65;
-    const end = known ? call + random.int(6) : Infinity;
-    return { id, process: id, input, output: known ? output : undefined, call, return: end };
+    const isOutcomeKnown = random.fraction() < 0.65;
+    const end = isOutcomeKnown ? call + random.int(6) : Infinity;
+    return { id, process: id, input, output: isOutcomeKnown ? output : undefined, call, return: end };
   });
 }
 
 export function registerStep(random: Random): InputAndOutput<RegisterInput, RegisterOutput> {
   const value = (): number | null => pick(random, [null, 1, 2]);
-  switch (random.weighted({ read: 2, write: 1, cas: 2 })) {
+  switch (random.pickWeighted({ read: 2, write: 1, cas: 2 })) {
     case 'read':
       return [{ f: 'read' }, { value: value() }];
     case 'write':
@@ -38,7 +38,7 @@ export function registerStep(random: Random): InputAndOutput<RegisterInput, Regi
 
 export function kvStep(random: Random): InputAndOutput<KvInput, KvOutput> {
   const value = (): string | null => pick(random, [null, '', 'a', 'b', 'ab']);
-  switch (random.weighted({ get: 3, put: 2, append: 3, delete: 1, cas: 3 })) {
+  switch (random.pickWeighted({ get: 3, put: 2, append: 3, delete: 1, cas: 3 })) {
     case 'get':
       return [{ f: 'get' }, { value: value() }];
     case 'put':

@@ -7,7 +7,7 @@ export class Random {
   }
 
   /** Uniform in [0, 1). */
-  real(): number {
+  fraction(): number {
     this.#state = (this.#state + 0x6d2b79f5) | 0;
     let mixed = Math.imul(this.#state ^ (this.#state >>> 15), 1 | this.#state);
     mixed = (mixed + Math.imul(mixed ^ (mixed >>> 7), 61 | mixed)) ^ mixed;
@@ -16,7 +16,7 @@ export class Random {
 
   /** Uniform integer in [0, bound). */
   int(bound: number): number {
-    return Math.floor(this.real() * bound);
+    return Math.floor(this.fraction() * bound);
   }
 
   pick<T>(items: readonly T[]): T {
@@ -24,9 +24,9 @@ export class Random {
   }
 
   /** Returns a random key of `weights`, with a probability proportional to the key's weight. */
-  weighted<K extends string>(weights: Readonly<Record<K, number>>): K {
+  pickWeighted<K extends string>(weights: Readonly<Record<K, number>>): K {
     const keys = Object.keys(weights) as K[];
-    let left = this.real() * keys.reduce((sum, key) => sum + weights[key], 0);
+    let left = this.fraction() * keys.reduce((sum, key) => sum + weights[key], 0);
     return keys.find((key) => (left -= weights[key]) < 0) ?? keys.at(-1)!;
   }
 }

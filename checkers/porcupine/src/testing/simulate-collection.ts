@@ -16,7 +16,7 @@ export interface CollectionSimulation {
     readonly contains?: number;
   };
   /** The share of operations of unknown outcome. */
-  readonly unknown: number;
+  readonly unknownOutcomeShare: number;
 }
 
 export type CollectionOperation = Operation<CollectionInput, CollectionOutput>;
@@ -42,22 +42,22 @@ interface PlannedOperation extends CollectionOperation {
 
 /** Chooses the times of all operations. After an unknown outcome, the client continues as a new process. */
 function scheduleOperations(
-  { operations, clients, weights, unknown }: CollectionSimulation,
+  { operations, clients, weights, unknownOutcomeShare }: CollectionSimulation,
   random: Random,
 ): PlannedOperation[] {
-  const free = Array.from({ length: clients }, (_, process) => ({ process, at: random.real() * 10 }));
+  const free = Array.from({ length: clients }, (_, process) => ({ process, at: random.fraction() * 10 }));
   let processes = clients;
   return Array.from({ length: operations }, (_, id) => {
     const client = free.reduce((first, other) => (other.at < first.at ? other : first));
     const { process, at: call } = client;
-    const lost = random.real() < unknown;
-    const late = lost && random.real() < 0.1 ? 20 * CLIENT_TIMEOUT : CLIENT_TIMEOUT;
-    const effect = call + random.real() * (lost ? late : 10);
-    const returned = lost ? Infinity : effect + random.real() * 10;
-    client.at = lost ? call + CLIENT_TIMEOUT : returned + random.real() * 2;
+    const lost = random.fraction() < unknownOutcomeShare;
+    const maxDelay = lost && random.fraction() < 0.1 ? 20 * CLIENT_TIMEOUT : CLIENT_TIMEOUT;
+    const effect = call + random.fraction() * (lost ? maxDelay : 10);
+    const returned = lost ? Infinity : effect + random.fraction() * 10;
+    client.at = lost ? call + CLIENT_TIMEOUT : returned + random.fraction() * 2;
     if (lost) client.process = processes++;
-    const never = lost && random.real() < 0.5;
-    const f = random.weighted({ contains: 0, ...weights });
+    const hasNoEffect = lost && random.fraction() < 0.5;
+    const f = random.pickWeighted({ contains: 0, ...weights });
     const value = f === 'contains' ? random.int(id + 1) : id;
     const input = f === 'insert' || f === 'contains' ? { f, value } : { f };
     return {
@@ -67,7 +67,7 @@ function scheduleOperations(
       output: undefined,
       call,
       return: returned,
-      effect: never ? Infinity : effect,
+      effect: hasNoEffect ? Infinity : effect,
     };
   });
 }

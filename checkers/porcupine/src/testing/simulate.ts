@@ -16,7 +16,7 @@ export interface SimulationSettings {
   /** The number of distinct values. By default every written value is unique. */
   readonly values?: number;
   /** The share of operations of unknown outcome. */
-  readonly unknown: number;
+  readonly unknownOutcomeShare: number;
   /** If true, all unknown outcomes occur in bursts that cover a fifth of the time. */
   readonly bursts?: boolean;
 }
@@ -52,7 +52,7 @@ export function simulate(options: SimulationSettings): KvOperation[] {
     for (; called < drafts.length && drafts[called]!.call <= time; called++) {
       const draft = drafts[called]!;
       const state = states.get(draft.key) ?? model.init();
-      draft.input = inputOf(random.weighted(options.weights), draft.key, valueOf(state), value);
+      draft.input = inputOf(random.pickWeighted(options.weights), draft.key, valueOf(state), value);
     }
   };
   for (const draft of byEffect) {
@@ -82,31 +82,35 @@ export function simulate(options: SimulationSettings): KvOperation[] {
  * new process.
  */
 function scheduleOperations(
-  { operations, clients, keys, unknown, bursts }: SimulationSettings,
+  { operations, clients, keys, unknownOutcomeShare, bursts }: SimulationSettings,
   random: Random,
 ): PlannedOperation[] {
-  const free = Array.from({ length: clients }, (_, process) => ({ process, at: random.real() * 10 }));
+  const free = Array.from({ length: clients }, (_, process) => ({ process, at: random.fraction() * 10 }));
   free.sort((a, b) => a.at - b.at);
   let processes = clients;
   return Array.from({ length: operations }, (_, id) => {
     const next = free[0]!;
     const { process, at: call } = next;
     const inBurst = call % BURST_PERIOD < BURST_DURATION;
-    const chance = bursts ? (inBurst ? Math.min(1, (unknown * BURST_PERIOD) / BURST_DURATION) : 0) : unknown;
-    const lost = random.real() < chance;
-    const late = lost && random.real() < 0.1 ? 20 * CLIENT_TIMEOUT : CLIENT_TIMEOUT;
-    const apply = call + random.real() * (lost ? late : 10);
-    const returned = lost ? Infinity : apply + random.real() * 10;
-    next.at = lost ? call + CLIENT_TIMEOUT : returned + random.real() * 2;
+    const chance = bursts
+      ? inBurst
+        ? Math.min(1, (unknownOutcomeShare * BURST_PERIOD) / BURST_DURATION)
+        : 0
+      : unknownOutcomeShare;
+    const lost = random.fraction() < chance;
+    const maxDelay = lost && random.fraction() < 0.1 ? 20 * CLIENT_TIMEOUT : CLIENT_TIMEOUT;
+    const apply = call + random.fraction() * (lost ? maxDelay : 10);
+    const returned = lost ? Infinity : apply + random.fraction() * 10;
+    next.at = lost ? call + CLIENT_TIMEOUT : returned + random.fraction() * 2;
     if (lost) next.process = processes++;
     siftDown(free);
-    const never = lost && random.real() < 0.5;
+    const hasNoEffect = lost && random.fraction() < 0.5;
     return {
       id,
       process,
       key: `k${random.int(keys)}`,
       call,
-      apply: never ? Infinity : apply,
+      apply: hasNoEffect ? Infinity : apply,
       return: returned,
     };
   });
@@ -150,14 +154,14 @@ function outputFor(input: KvInput, value: Value): KvOutput {
  */
 export function withStaleRead(history: readonly KvOperation[], part: number): KvOperation[] | undefined {
   const after = history[Math.floor(history.length * part)]!.call;
-  const known = history.filter((operation) => operation.return !== Infinity);
-  for (const read of known) {
+  const knownOperations = history.filter((operation) => operation.return !== Infinity);
+  for (const read of knownOperations) {
     if (read.input.f !== 'get' || read.call < after) continue;
     const { key } = read.input;
-    const write = known.findLast(
+    const write = knownOperations.findLast(
       ({ input, return: end }) => input.f === 'put' && input.key === key && end < read.call,
     );
-    const old = known.findLast(
+    const old = knownOperations.findLast(
       ({ input, return: end }) => input.f === 'get' && input.key === key && write && end < write.call,
     );
     if (old === undefined || old.output?.value === null) continue;

@@ -13,7 +13,7 @@ export interface OperationWeights {
   readonly cas: number;
   readonly append: number;
   /** The share of operations of unknown outcome. */
-  readonly unknown: number;
+  readonly unknownOutcomeShare: number;
   readonly values: 'unique' | 'few';
 }
 
@@ -36,20 +36,24 @@ export function smallHistory<S, I, O>(
   const drafts: OperationTimes[] = Array.from({ length: count }, () => {
     const call = random.int(span);
     const length = random.int(1 + random.int(span));
-    if (random.real() >= mix.unknown)
-      return { call, return: call + length, apply: call + random.real() * length };
-    return { call, return: Infinity, apply: random.real() < 0.4 ? Infinity : call + random.real() * span };
+    if (random.fraction() >= mix.unknownOutcomeShare)
+      return { call, return: call + length, apply: call + random.fraction() * length };
+    return {
+      call,
+      return: Infinity,
+      apply: random.fraction() < 0.4 ? Infinity : call + random.fraction() * span,
+    };
   });
   drafts.sort((a, b) => a.apply - b.apply);
   let fresh = 0;
   let state = model.init();
   const seen: Value[] = [null];
-  const some = (): Value => seen[random.int(seen.length)]!;
+  const pickValue = (): Value => seen[random.int(seen.length)]!;
   const value = (): string => (mix.values === 'few' ? random.pick(['a', 'b', 'ab', 'ba']) : `${++fresh};`);
   const operations = drafts.map((draft, id): Operation<I, O> => {
     const present = valueOf(state as KvState);
-    const f = random.weighted({ read: mix.read, write: mix.write, cas: mix.cas, append: mix.append });
-    const expected = random.real() < 0.6 ? present : some();
+    const f = random.pickWeighted({ read: mix.read, write: mix.write, cas: mix.cas, append: mix.append });
+    const expected = random.fraction() < 0.6 ? present : pickValue();
     const input =
       f === 'read'
         ? { f: isRegister ? 'read' : 'get' }
@@ -75,9 +79,9 @@ export function smallHistory<S, I, O>(
     };
   });
   const answered =
-    random.real() < 0.7 ? operations.map((one) => maybeChangeResult(random, one, some)) : operations;
-  if (random.real() < 0.5) return shuffled(random, answered);
-  const isByCall = random.real() < 0.5;
+    random.fraction() < 0.7 ? operations.map((one) => maybeChangeResult(random, one, pickValue)) : operations;
+  if (random.fraction() < 0.5) return shuffled(random, answered);
+  const isByCall = random.fraction() < 0.5;
   return [...answered].sort((a, b) => (isByCall ? a.call - b.call : compare(a.return, b.return)));
 }
 
@@ -85,12 +89,12 @@ export function smallHistory<S, I, O>(
 function maybeChangeResult<I, O>(
   random: Random,
   operation: Operation<I, O>,
-  some: () => Value,
+  pickValue: () => Value,
 ): Operation<I, O> {
-  if (operation.output === undefined || random.real() < 0.5) return operation;
+  if (operation.output === undefined || random.fraction() < 0.5) return operation;
   const { value, ok } = operation.output as { value?: Value; ok?: boolean };
   if (ok !== undefined) return { ...operation, output: { ok: !ok } as O };
-  return value === undefined ? operation : { ...operation, output: { value: some() } as O };
+  return value === undefined ? operation : { ...operation, output: { value: pickValue() } as O };
 }
 
 /** Comparator that, unlike subtraction, treats Infinity as equal to itself. */

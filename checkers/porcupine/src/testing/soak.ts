@@ -17,9 +17,9 @@ import { Random } from './random.ts';
 export interface Comparison {
   /** The verdict of the brute-force check. */
   readonly expected: Verdict;
-  readonly found: Verdict;
-  /** The algorithm that gave the verdict `found`: the first algorithm that was wrong, if any. */
-  readonly by: string;
+  readonly actual: Verdict;
+  /** The algorithm that gave the verdict `actual`: the first algorithm that was wrong, if any. */
+  readonly algorithm: string;
 }
 
 type VerdictFunction = (model: Model, history: SmallHistory) => Verdict | 'inapplicable';
@@ -53,30 +53,30 @@ function verdictBy(algorithm: AlgorithmName): VerdictFunction {
 export function compare(name: string, history: SmallHistory, deciding = DEFAULT_ALGORITHM): Comparison {
   const model = modelOf(name);
   const expected = isLinearizable(model, history) ? 'valid' : 'invalid';
-  for (const [by, decide] of Object.entries(deciding)) {
-    const found = decide(model, history);
-    if (found !== expected && found !== 'inapplicable') return { expected, found, by };
+  for (const [algorithm, decide] of Object.entries(deciding)) {
+    const actual = decide(model, history);
+    if (actual !== expected && actual !== 'inapplicable') return { expected, actual, algorithm };
   }
-  return { expected, found: expected, by: 'all' };
+  return { expected, actual: expected, algorithm: 'all' };
 }
 
 function algorithmsDisagree(name: string, history: SmallHistory): boolean {
-  const { expected, found } = compare(name, history, ALL_ALGORITHMS);
-  return expected !== found;
+  const { expected, actual } = compare(name, history, ALL_ALGORITHMS);
+  return expected !== actual;
 }
 
 /** Removes operations from the history for as long as an algorithm still disagrees with brute force. */
 function shrinkDisagreement(name: string, history: SmallHistory): SmallHistory {
-  const less = history
+  const smallerHistory = history
     .map((_, i) => history.toSpliced(i, 1))
     .find((shorter) => algorithmsDisagree(name, shorter));
-  return less === undefined ? history : shrinkDisagreement(name, less);
+  return smallerHistory === undefined ? history : shrinkDisagreement(name, smallerHistory);
 }
 
 export function explainDisagreement(name: string, history: SmallHistory): string {
   const small = shrinkDisagreement(name, history);
-  const { expected, found, by } = compare(name, small, ALL_ALGORITHMS);
-  return `${name}: ${expected} by definition, ${found} by ${by}\n${drawHistory(modelOf(name), small)}`;
+  const { expected, actual, algorithm } = compare(name, small, ALL_ALGORITHMS);
+  return `${name}: ${expected} by definition, ${actual} by ${algorithm}\n${drawHistory(modelOf(name), small)}`;
 }
 
 function main(seconds: number, seed: number): number {
@@ -88,13 +88,13 @@ function main(seconds: number, seed: number): number {
     for (const [name, count] of counts) {
       for (let i = 0; i < 100; i++) {
         const history = randomHistory(name, random);
-        const { expected, found } = compare(name, history, ALL_ALGORITHMS);
-        if (expected !== found) {
+        const { expected, actual } = compare(name, history, ALL_ALGORITHMS);
+        if (expected !== actual) {
           process.stdout.write(`${explainDisagreement(name, history)}\n`);
           return 1;
         }
         count.all++;
-        if (found === 'invalid') count.invalid++;
+        if (actual === 'invalid') count.invalid++;
       }
     }
   }

@@ -40,7 +40,7 @@ function casesFor(
     keys.flatMap((k) =>
       unknown.map((share): [string, BenchmarkCase] => [
         `${name}, ${operations / 1000}k ops, ${c} clients, ${k} keys, ${share * 100} % unknown`,
-        { operations, clients: c, keys: k, unknown: share, weights },
+        { operations, clients: c, keys: k, unknownOutcomeShare: share, weights },
       ]),
     ),
   );
@@ -51,20 +51,20 @@ function casesFor(
 export function measureCheck(name: string, history: readonly KvOperation[]): string {
   const unknown = history.filter((operation) => operation.return === Infinity).length;
   (globalThis as { gc?: () => void }).gc?.();
-  const held = process.memoryUsage().rss;
+  const residentBytes = process.memoryUsage().rss;
   const before = process.cpuUsage();
   const checked = checkOperations(kv(), history, { timeout: 60_000, counterexample: true });
   const { user, system } = process.cpuUsage(before);
-  const shown = checked.partitions.find(({ counterexample }) => counterexample)?.counterexample;
+  const firstCounterexample = checked.partitions.find(({ counterexample }) => counterexample)?.counterexample;
   const cells = [
     `${name}:`.padEnd(64),
     `${history.length} ops, ${unknown} unknown`.padEnd(28),
     checked.verdict.padEnd(8),
     `${Math.round(checked.elapsed)} ms`.padStart(9),
     `${Math.round((user + system) / 1000)} ms CPU`.padStart(13),
-    `+${Math.round((process.memoryUsage().rss - held) / 1e6)} MB`.padStart(9),
+    `+${Math.round((process.memoryUsage().rss - residentBytes) / 1e6)} MB`.padStart(9),
     `peak ${Math.round(process.resourceUsage().maxRSS / 1e3)} MB`,
-    ...(shown ? [`counterexample of ${shown.operations.length}`] : []),
+    ...(firstCounterexample ? [`counterexample of ${firstCounterexample.operations.length}`] : []),
   ];
   return cells.join(' ');
 }

@@ -27,18 +27,18 @@ export function timeline<I = DrawnInput, O = DrawnOutput>(drawing: string): Oper
   return dedentedLines(drawing).map((line, id) => {
     const call = line.indexOf('|');
     const end = line.lastIndexOf('|');
-    const [asked, answered] = line.slice(0, call).trim().split(' → ');
-    const [f, ...args] = asked!.trim().split(' ');
+    const [callText, answered] = line.slice(0, call).trim().split(' → ');
+    const [f, ...args] = callText!.trim().split(' ');
     const values = args.map(parse);
     const input = { f, ...(values.length > 0 && { value: values.length === 1 ? values[0] : values }) };
-    const known = end > call;
+    const isOutcomeKnown = end > call;
     return {
       id,
       process: id,
       input: input as I,
-      output: (known ? outputOf(answered) : undefined) as O | undefined,
+      output: (isOutcomeKnown ? outputOf(answered) : undefined) as O | undefined,
       call,
-      return: known ? end : Infinity,
+      return: isOutcomeKnown ? end : Infinity,
     };
   });
 }

@@ -15,7 +15,7 @@ import { INITIAL_VERSION, type Versions } from './versions.ts';
 
 export interface Blocks {
   /** For each version (a state and the operation that produced it), the version derived from it, or `NONE`. */
-  readonly next: Int32Array;
+  readonly nextVersion: Int32Array;
   /** For each version, the first return and last call among the operations that produced or observed the version. */
   readonly firstReturn: Float64Array;
   readonly lastCall: Float64Array;
@@ -42,7 +42,7 @@ export function buildBlocks(
   const { call, return: end, scratch } = history;
   const { provenBy, versionOf, parent, provenVersionCount } = evidence;
   const versions = producer.length;
-  const next = scratch.int32(versions, NONE);
+  const nextVersion = scratch.int32(versions, NONE);
   const firstReturn = scratch.float64(versions, Infinity);
   const lastCall = scratch.float64(versions, -Infinity);
   firstReturn[INITIAL_VERSION] = -Infinity;
@@ -65,9 +65,9 @@ export function buildBlocks(
     if (provenBy[v] === NONE) continue;
     const before = parent[v]!;
     if (before === NONE) roots[blocks++] = v;
-    else if (next[before] === NONE) next[before] = v;
+    else if (nextVersion[before] === NONE) nextVersion[before] = v;
     else {
-      const other = next[before]!;
+      const other = nextVersion[before]!;
       return { suspects: [producer[v]!, producer[other]!, provenBy[v]!, provenBy[other]!] };
     }
   }
@@ -82,13 +82,13 @@ export function buildBlocks(
     let s = -Infinity;
     /** Among the versions of this block visited so far, the one with the latest call, at time `s`. */
     let latest: number = NONE;
-    for (let v = root[b]!; v !== NONE; v = next[v]!) {
+    for (let v = root[b]!; v !== NONE; v = nextVersion[v]!) {
       seen++;
       if (firstReturn[v]! < f) f = firstReturn[v]!;
       // No operation on a version may return before its producer is called, or before a call on an earlier version.
-      const by = producer[v]!;
-      if (by !== NONE && firstReturn[v]! < call[by]!)
-        return { suspects: [firstToReturn(v), by, provenBy[v]!] };
+      const producingOperation = producer[v]!;
+      if (producingOperation !== NONE && firstReturn[v]! < call[producingOperation]!)
+        return { suspects: [firstToReturn(v), producingOperation, provenBy[v]!] };
       if (firstReturn[v]! < s) return { suspects: [firstToReturn(v), lastToCall(latest), provenBy[v]!] };
       if (lastCall[v]! > s) {
         s = lastCall[v]!;
@@ -98,14 +98,14 @@ export function buildBlocks(
     first[b] = f;
     last[b] = s;
   }
-  if (seen <= provenVersionCount) return { suspects: cycleEvidence(producer, evidence, root, next) };
+  if (seen <= provenVersionCount) return { suspects: cycleEvidence(producer, evidence, root, nextVersion) };
   return {
-    next,
+    nextVersion,
     firstReturn,
     lastCall,
     firstToReturn,
     lastToCall,
-    conflict: (a, b) => conflictOf(a, b, { root, next, first }, evidence, history),
+    conflict: (a, b) => conflictOf(a, b, { root, nextVersion, first }, evidence, history),
     root,
     first,
     last,
@@ -116,28 +116,28 @@ export function buildBlocks(
 function conflictOf(
   a: number,
   b: number,
-  { root, next, first }: Pick<Blocks, 'root' | 'next' | 'first'>,
+  { root, nextVersion, first }: Pick<Blocks, 'root' | 'nextVersion' | 'first'>,
   { versionOf, provenBy }: Evidence,
   { call, return: end, scratch }: OperationTimes,
 ): Violation {
-  const blockOf = scratch.int32(next.length, NONE);
-  for (const block of [a, b]) for (let v = root[block]!; v !== NONE; v = next[v]!) blockOf[v] = block;
+  const blockOf = scratch.int32(nextVersion.length, NONE);
+  for (const block of [a, b]) for (let v = root[block]!; v !== NONE; v = nextVersion[v]!) blockOf[v] = block;
   const suspects: number[] = [];
   // For each block, an operation called after the other block had certainly begun.
   let lateInA = NONE;
   let lateInB = NONE;
   for (let i = 0; i < versionOf.length; i++) {
     const version = versionOf[i]!;
-    const own = version === NONE ? NONE : blockOf[version]!;
-    if (own === NONE) continue;
-    if (end[i] === first[own]) suspects.push(i);
-    if (own === a) {
+    const ownBlock = version === NONE ? NONE : blockOf[version]!;
+    if (ownBlock === NONE) continue;
+    if (end[i] === first[ownBlock]) suspects.push(i);
+    if (ownBlock === a) {
       if (call[i]! > first[b]! && (lateInA === NONE || end[i]! < end[lateInA]!)) lateInA = i;
     } else if (call[i]! > first[a]! && (lateInB === NONE || end[i]! < end[lateInB]!)) lateInB = i;
   }
-  for (const by of [lateInA, lateInB]) if (by !== NONE) suspects.push(by);
+  for (const operation of [lateInA, lateInB]) if (operation !== NONE) suspects.push(operation);
   // Include the observers, which may be the only evidence of which version an append produced.
-  return { suspects: suspects.flatMap((by) => [by, provenBy[versionOf[by]!]!]) };
+  return { suspects: suspects.flatMap((operation) => [operation, provenBy[versionOf[operation]!]!]) };
 }
 
 /** Returns the operations that show a cycle: states that each derive from another, with no write to start the chain. */
@@ -150,7 +150,7 @@ function cycleEvidence(
   const reached = new Uint8Array(maker.length);
   for (const first of root) for (let v = first; v !== NONE; v = next[v]!) reached[v] = 1;
   const versions = new Set<number>();
-  let version = provenBy.findIndex((by, v) => by !== NONE && reached[v] === 0);
+  let version = provenBy.findIndex((operation, v) => operation !== NONE && reached[v] === 0);
   while (!versions.has(version)) {
     versions.add(version);
     version = parent[version]!;

@@ -57,17 +57,17 @@ export function collectEvidence(
   /** Records that `observer` proves the existence of a version and its ancestors. Returns a violation, if any. */
   const show = (version: number, observer: number): Violation | undefined => {
     for (let v = version; v !== INITIAL_VERSION && shownBy[v] === NONE;) {
-      const by = producer[v]!;
-      if (call[by]! > until) return { suspects: [observer] };
+      const producingOperation = producer[v]!;
+      if (call[producingOperation]! > until) return { suspects: [observer] };
       shownBy[v] = observer;
       live++;
-      const other = versionOf[by]!;
+      const other = versionOf[producingOperation]!;
       // This is a violation: an append takes effect only once, but this append would have produced two versions.
-      if (other !== NONE) return { suspects: [observer, shownBy[other]!, by] };
-      versionOf[by] = v;
+      if (other !== NONE) return { suspects: [observer, shownBy[other]!, producingOperation] };
+      versionOf[producingOperation] = v;
       const before = parentOf[v]!;
       if (before === NONE) return undefined;
-      if (before === NO_PRODUCER) return { suspects: [observer, by] };
+      if (before === NO_PRODUCER) return { suspects: [observer, producingOperation] };
       if (before < 0) {
         undecidedReason = AMBIGUOUS_WRITER_REASON;
         return undefined;
@@ -92,8 +92,8 @@ export function collectEvidence(
       else {
         versionOf[i] = version;
         // Usually another operation has already proved this version.
-        const wrong = shownBy[version] === NONE ? show(version, i) : undefined;
-        if (wrong) return wrong;
+        const violation = shownBy[version] === NONE ? show(version, i) : undefined;
+        if (violation) return violation;
       }
     } else if (kind === WRITE) {
       // Fast path: the body of `show` for a version without a parent.
@@ -103,8 +103,9 @@ export function collectEvidence(
       versionOf[i] = version;
       writes++;
     } else if (kind === CAS) {
-      const wrong = shownBy[versionByOperation[i]!] === NONE ? show(versionByOperation[i]!, i) : undefined;
-      if (wrong) return wrong;
+      const violation =
+        shownBy[versionByOperation[i]!] === NONE ? show(versionByOperation[i]!, i) : undefined;
+      if (violation) return violation;
     } else if (kind > CAS) areOthers = true;
   }
   live += writes;

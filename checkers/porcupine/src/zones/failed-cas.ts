@@ -19,7 +19,7 @@ export interface PartitionFacts<S, I, O> {
   readonly blocks: Blocks;
   readonly order: Order;
   /** Only calls and returns up to this time are considered. */
-  readonly until: number;
+  readonly cutoffTime: number;
 }
 
 /**
@@ -27,16 +27,16 @@ export interface PartitionFacts<S, I, O> {
  * by an operation that was called after the cas returned.
  */
 export function violationFromSurroundingProofs<S, I, O>(
-  known: PartitionFacts<S, I, O>,
+  partitionFacts: PartitionFacts<S, I, O>,
   reject: number,
 ): Violation | undefined {
-  const { history, versions, evidence, blocks } = known;
-  const version = certainlyEarlierVersion(known, reject);
+  const { history, versions, evidence, blocks } = partitionFacts;
+  const version = certainlyEarlierVersion(partitionFacts, reject);
   if (version === undefined) return undefined;
   const end = history.return[reject]!;
   if (blocks.lastCall[version]! > end)
     return { suspects: [blocks.firstToReturn(version), blocks.lastToCall(version), reject] };
-  const next = blocks.next[version]!;
+  const next = blocks.nextVersion[version]!;
   if (next === NONE || history.call[versions.producer[next]!]! <= end) return undefined;
   return {
     suspects: [blocks.firstToReturn(version), versions.producer[next]!, evidence.provenBy[next]!, reject],
@@ -48,16 +48,16 @@ export function violationFromSurroundingProofs<S, I, O>(
  * other change called before the cas returned must precede that state.
  */
 export function violationFromUnchangedState<S, I, O>(
-  known: PartitionFacts<S, I, O>,
+  partitionFacts: PartitionFacts<S, I, O>,
   reject: number,
 ): Violation | undefined {
-  const { history, versions, evidence, blocks, until } = known;
-  const version = certainlyEarlierVersion(known, reject);
-  if (version === undefined || blocks.next[version] !== NONE) return undefined;
+  const { history, versions, evidence, blocks, cutoffTime } = partitionFacts;
+  const version = certainlyEarlierVersion(partitionFacts, reject);
+  if (version === undefined || blocks.nextVersion[version] !== NONE) return undefined;
   const { count, kindOf, call, return: end, from } = history;
   const now = end[reject]!;
   for (let i = 0; i < count; i++) {
-    if (call[i]! > now || end[i]! <= until || evidence.versionOf[i] !== NONE) continue;
+    if (call[i]! > now || end[i]! <= cutoffTime || evidence.versionOf[i] !== NONE) continue;
     const kind = kindOf[i];
     if (kind === WRITE || kind === UPDATE) return undefined;
     if ((kind === UNKNOWN_CAS || kind === CAS) && from[i] === from[reject]) return undefined;

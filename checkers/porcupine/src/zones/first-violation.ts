@@ -4,19 +4,19 @@
  */
 import type { Violation } from './evidence.ts';
 import type { Model } from '../model.ts';
-import type { History, Undecided } from './history.ts';
+import type { History, UndecidedResult } from './history.ts';
 import { CAS, NOOP, READ, FAILED_CAS, UPDATE, WRITE } from '../kinds.ts';
 
 /** The result for a prefix. A valid prefix gives the positions of its operations in linearization order. */
-export type PrefixResult = Int32Array | Violation | Undecided;
+export type PrefixResult = Int32Array | Violation | UndecidedResult;
 
 export interface ExplainedPrefix {
   readonly completions: number;
   /** True if the next completion is known to be a violation. */
   readonly isMaximal: boolean;
   /** Return times of the last completion in the linearizable prefix and of the next completion. */
-  readonly until: number;
-  readonly next: number;
+  readonly lastReturnTime: number;
+  readonly nextReturnTime: number;
   readonly order: Int32Array;
   /** The violation at the next completion, if a prefix check found one. */
   readonly violation: Violation | undefined;
@@ -35,9 +35,9 @@ export function longestValidPrefix(
   let low = -1;
   let order: Int32Array = new Int32Array();
   /** The violation of the shortest prefix known to be invalid, which ends at `high`. */
-  let wrong = violation;
+  let currentViolation = violation;
   /**
-   * True if `wrong` is new, so that the operations that show it (its *suspects*) can suggest the next prefix to check.
+   * True if `currentViolation` is new, so that the operations that show it (its *suspects*) can suggest the next prefix to check.
    */
   let isNew = true;
   let isDecided = false;
@@ -48,7 +48,7 @@ export function longestValidPrefix(
     if ('why' in decision) return undefined;
     if ('suspects' in decision) {
       isDecided = true;
-      wrong = decision;
+      currentViolation = decision;
       high = completion;
       return false;
     }
@@ -61,7 +61,7 @@ export function longestValidPrefix(
    * invalid there.
    */
   const suspected = (): number => {
-    const last = isNew ? lastReturn(history, wrong) : undefined;
+    const last = isNew ? lastReturn(history, currentViolation) : undefined;
     return last === undefined ? high : countUpTo(returns, last) - 1;
   };
   // Move back by growing distances: if the first few prefixes checked are undecided, the next ones usually are too.
@@ -81,10 +81,10 @@ export function longestValidPrefix(
   return {
     completions: low + 1,
     isMaximal: isMost,
-    until: returns[low] ?? -Infinity,
-    next: returns[high]!,
+    lastReturnTime: returns[low] ?? -Infinity,
+    nextReturnTime: returns[high]!,
     order,
-    violation: isMost && isDecided ? wrong : undefined,
+    violation: isMost && isDecided ? currentViolation : undefined,
   };
 }
 
@@ -101,13 +101,13 @@ export function pendingEffectsAreUnchanged<S, I, O>(
   for (let i = 0; i < operations.length; i++) {
     if (call[i]! > until || end[i]! <= until || end[i] === Infinity) continue;
     const open = model.effect?.(operations[i]!.input, undefined);
-    const same =
+    const hasSameEffect =
       kindOf[i] === WRITE
         ? open?.kind === 'write' && equal(open.state, states.get(to[i]!))
         : kindOf[i] === CAS
           ? open?.kind === 'attempt' && equal(open.to, states.get(to[i]!))
           : kindOf[i] !== UPDATE || open?.kind === 'update';
-    if (!same) return false;
+    if (!hasSameEffect) return false;
   }
   return true;
 }
@@ -124,8 +124,8 @@ function sortedReturnTimes({ return: end }: ReturnTimes): Float64Array {
     ascending &&= end[i]! >= last;
     last = end[i]!;
   }
-  const known = returns.subarray(0, count);
-  return ascending ? known : known.sort();
+  const knownReturns = returns.subarray(0, count);
+  return ascending ? knownReturns : knownReturns.sort();
 }
 
 /** Returns the number of values that are at most `limit`. */
@@ -145,8 +145,10 @@ function countUpTo(ascending: Float64Array, limit: number): number {
  * read-only, only the read-only ones count.
  */
 function lastReturn({ kindOf, return: end }: ReturnTimes, { suspects }: Violation): number | undefined {
-  const known = suspects.filter((i) => i >= 0 && end[i] !== Infinity);
-  const looked = known.filter((i) => kindOf[i] === READ || kindOf[i] === FAILED_CAS || kindOf[i] === NOOP);
-  const times = (looked.length > 0 ? looked : known).map((i) => end[i]!);
+  const completedSuspects = suspects.filter((i) => i >= 0 && end[i] !== Infinity);
+  const looked = completedSuspects.filter(
+    (i) => kindOf[i] === READ || kindOf[i] === FAILED_CAS || kindOf[i] === NOOP,
+  );
+  const times = (looked.length > 0 ? looked : completedSuspects).map((i) => end[i]!);
   return times.length > 0 ? Math.max(...times) : undefined;
 }

@@ -10,7 +10,7 @@ import { Scratch } from '../scratch.ts';
 import type { StateTable } from '../states.ts';
 
 /** The algorithm does not apply or could not decide. */
-export interface Undecided {
+export interface UndecidedResult {
   readonly kind: 'undecided';
   readonly why: string;
 }
@@ -21,7 +21,7 @@ export interface History<S, I, O> extends Columns {
   readonly givenOperations: PartitionOperations<I, O>;
   /** The complete state table. No more states are added. */
   readonly states: StateTable<S>;
-  readonly initial: number;
+  readonly initialState: number;
   /** The appended string of each append operation, by position. */
   readonly appends: ReadonlyMap<number, string>;
   /** The arena that holds the columns and all arrays derived from them. */
@@ -33,25 +33,25 @@ export const BYTES_PER_OPERATION = 150;
 
 export function toNumberedHistory<S, I, O>(
   model: Model<S, I, O>,
-  given: PartitionOperations<I, O>,
-): History<S, I, O> | Undecided {
-  const { operations } = given;
+  givenOperations: PartitionOperations<I, O>,
+): History<S, I, O> | UndecidedResult {
+  const { operations } = givenOperations;
   const count = operations.length;
   const scratch = new Scratch((BYTES_PER_OPERATION + ROW_BYTES) * count);
   const rows = rowsOf(model, operations, scratch);
   scratch.retainAll();
-  return historyFromRows(rows, model, given, scratch);
+  return historyFromRows(rows, model, givenOperations, scratch);
 }
 
 /** Like `toNumberedHistory`, for existing rows. Frees the previous temporary allocations in `scratch`. */
 export function historyFromRows<S, I, O>(
   rows: Rows<S, I, O>,
   model: Model<S, I, O>,
-  given: PartitionOperations<I, O>,
+  givenOperations: PartitionOperations<I, O>,
   scratch: Scratch,
-): History<S, I, O> | Undecided {
-  const { states, initial, appends, length, unsupportedKind: unfit, unsupportedOperation: culprit } = rows;
-  switch (unfit) {
+): History<S, I, O> | UndecidedResult {
+  const { states, initial, appends, length, unsupportedKind, unsupportedOperation } = rows;
+  switch (unsupportedKind) {
     case NONE:
       break;
     case OTHER:
@@ -59,30 +59,32 @@ export function historyFromRows<S, I, O>(
     case MODEL_ERROR:
       // Repeat the model calls, so that the error propagates.
       model.init();
-      if (culprit) model.effect?.(culprit.input, culprit.output);
+      if (unsupportedOperation) model.effect?.(unsupportedOperation.input, unsupportedOperation.output);
       return undecided('the model throws for some operations');
     case CONTRADICTORY:
-      return undecided(wrongHintReason(culprit!));
+      return undecided(wrongHintReason(unsupportedOperation!));
     default:
       return undecided('some operations are not plain reads, writes or appends');
   }
   // Operations are usually in call or return order already. Otherwise sort by call.
   if (!rows.inOrder)
-    return toNumberedHistory(model, { operations: [...given.operations].sort((a, b) => a.call - b.call) });
+    return toNumberedHistory(model, {
+      operations: [...givenOperations.operations].sort((a, b) => a.call - b.call),
+    });
   scratch.begin();
   const { kindOf, from, to, call, return: end } = rows.columns(scratch);
   // List the properties explicitly: a spread would create a new hidden class for each partition, and the code that
   // reads the object would be recompiled each time.
   return {
     count: length,
-    givenOperations: given,
+    givenOperations,
     kindOf,
     from,
     to,
     call,
     return: end,
     states,
-    initial,
+    initialState: initial,
     appends,
     scratch,
   };
@@ -93,14 +95,26 @@ export function prefixUntil<S, I, O>(history: History<S, I, O>, until: number): 
   const { call } = history;
   let { count } = history;
   while (count > 0 && call[count - 1]! > until) count--;
-  const { givenOperations, kindOf, from, to, return: end, states, initial, appends, scratch } = history;
-  return { count, givenOperations, kindOf, from, to, call, return: end, states, initial, appends, scratch };
+  const { givenOperations, kindOf, from, to, return: end, states, initialState, appends, scratch } = history;
+  return {
+    count,
+    givenOperations,
+    kindOf,
+    from,
+    to,
+    call,
+    return: end,
+    states,
+    initialState,
+    appends,
+    scratch,
+  };
 }
 
 export function wrongHintReason({ id }: Operation): string {
   return `the model’s description of operation ${id} disagrees with its step function`;
 }
 
-export function undecided(why: string): Undecided {
-  return { kind: 'undecided', why };
+export function undecided(reason: string): UndecidedResult {
+  return { kind: 'undecided', why: reason };
 }

@@ -32,23 +32,28 @@ import { INITIAL_VERSION } from './versions.ts';
 const MAX_BLOCKS_EXAMINED = 256;
 
 /** Places all operations, except unneeded operations of unknown outcome. */
-export function placeOperations<S, I, O>(known: PartitionFacts<S, I, O>, budget: Budget): PrefixResult {
-  const { history, until } = known;
+export function placeOperations<S, I, O>(
+  partitionFacts: PartitionFacts<S, I, O>,
+  budget: Budget,
+): PrefixResult {
+  const { history, cutoffTime } = partitionFacts;
   const { count, kindOf, return: end, scratch } = history;
   const lookers = scratch.int32(count);
   let looking = 0;
   for (let i = 0; i < count; i++) {
     const kind = kindOf[i]!;
-    if ((kind !== FAILED_CAS && kind !== NOOP) || end[i]! > until) continue;
-    const wrong = kind === FAILED_CAS ? violationFromSurroundingProofs(known, i) : undefined;
-    if (wrong) return wrong;
+    if ((kind !== FAILED_CAS && kind !== NOOP) || end[i]! > cutoffTime) continue;
+    const casViolation = kind === FAILED_CAS ? violationFromSurroundingProofs(partitionFacts, i) : undefined;
+    if (casViolation) return casViolation;
     lookers[looking++] = i;
   }
-  const sweep = new PlacementSweep(known, budget);
-  if (sweep.run(lookers.subarray(0, looking))) return rowLinearizationOf(known, sweep.slots);
-  const wrong =
-    sweep.firstUnplacedCas === NONE ? undefined : violationFromUnchangedState(known, sweep.firstUnplacedCas);
-  return wrong ?? undecided('a failed cas has no valid position in this order');
+  const sweep = new PlacementSweep(partitionFacts, budget);
+  if (sweep.run(lookers.subarray(0, looking))) return rowLinearizationOf(partitionFacts, sweep.slots);
+  const violation =
+    sweep.firstUnplacedCas === NONE
+      ? undefined
+      : violationFromUnchangedState(partitionFacts, sweep.firstUnplacedCas);
+  return violation ?? undecided('a failed cas has no valid position in this order');
 }
 
 class PlacementSweep<S, I, O> {
@@ -82,12 +87,12 @@ class PlacementSweep<S, I, O> {
   readonly #unobservedWrites: number[] = [];
   readonly #unobservedCasByState = new Map<number, number[]>();
 
-  constructor(known: PartitionFacts<S, I, O>, budget: Budget) {
-    this.#facts = known;
+  constructor(facts: PartitionFacts<S, I, O>, budget: Budget) {
+    this.#facts = facts;
     this.#budget = budget;
-    const { history, versions, blocks } = known;
+    const { history, versions, blocks } = facts;
     this.slots = new Slots(history, blocks, versions);
-    this.#state = history.initial;
+    this.#state = history.initialState;
     this.#deadlineByVersion = history.scratch.float64(versions.producer.length);
     this.#hasBlockBegun = history.scratch.uint8(blocks.root.length);
     this.#schedule(0);
@@ -102,27 +107,27 @@ class PlacementSweep<S, I, O> {
     sortByTime(returning, end);
     let called = 0;
     for (let i = 0; i < returning.length; i++) {
-      const looker = returning[i]!;
-      while (called < lookers.length && call[lookers[called]!]! <= end[looker]!) {
+      const observer = returning[i]!;
+      while (called < lookers.length && call[lookers[called]!]! <= end[observer]!) {
         const next = lookers[called++]!;
         // If a state must begin exactly at the time of a call, the call comes first.
         if (!this.#advanceTo(call[next]!, false)) return false;
         this.#placeObserver(next);
       }
-      if (!this.#advanceTo(end[looker]!, true)) return false;
-      if (this.slots.slotOf[looker] !== NONE || this.#forceStateChange(looker)) continue;
-      this.firstUnplacedCas = looker;
+      if (!this.#advanceTo(end[observer]!, true)) return false;
+      if (this.slots.slotOf[observer] !== NONE || this.#forceStateChange(observer)) continue;
+      this.firstUnplacedCas = observer;
       return false;
     }
     return this.#advanceTo(Infinity, true);
   }
 
   #collectUnobservedOperations(): void {
-    const { history, evidence, until } = this.#facts;
+    const { history, evidence, cutoffTime } = this.#facts;
     const { count, kindOf, call, return: end } = history;
     const { versionOf } = evidence;
     for (let i = 0; i < count; i++) {
-      if (end[i]! <= until || call[i]! > until || versionOf[i] !== NONE) continue;
+      if (end[i]! <= cutoffTime || call[i]! > cutoffTime || versionOf[i] !== NONE) continue;
       const kind = kindOf[i];
       if (kind === WRITE || kind === UPDATE) this.#unobservedWrites.push(i);
       else if (kind === UNKNOWN_CAS) {
@@ -148,7 +153,7 @@ class PlacementSweep<S, I, O> {
       while (this.#position < order.blocks.length && this.#hasBlockBegun[order.blocks[this.#position]!])
         this.#position++;
       const block = this.#position < order.blocks.length ? order.blocks[this.#position]! : NONE;
-      const next = blocks.next[this.#version]!;
+      const next = blocks.nextVersion[this.#version]!;
       if (block === NONE && next === NONE) return true;
       const blockDue = block === NONE ? Infinity : order.latestStarts[block]!;
       const nextDue = next === NONE ? Infinity : this.#deadlineByVersion[next]!;
@@ -165,20 +170,20 @@ class PlacementSweep<S, I, O> {
     return this.#block === NONE ? -Infinity : this.#facts.blocks.last[this.#block]!;
   }
 
-  #placeObserver(looker: number): void {
+  #placeObserver(observer: number): void {
     const { kindOf, from } = this.#facts.history;
-    if (kindOf[looker] === NOOP || from[looker] !== this.#state) this.slots.placeInLatestState(looker);
-    else this.#pendingFailedCas.push(looker);
+    if (kindOf[observer] === NOOP || from[observer] !== this.#state) this.slots.placeInLatestState(observer);
+    else this.#pendingFailedCas.push(observer);
   }
 
   /**
    * Changes the state early for a failed compare-and-set that would otherwise find its expected state from call to
    * return. Returns whether the compare-and-set could then be linearized.
    */
-  #forceStateChange(looker: number): boolean {
+  #forceStateChange(observer: number): boolean {
     const { history, versions, blocks } = this.#facts;
-    const now = history.return[looker]!;
-    const next = blocks.next[this.#version]!;
+    const now = history.return[observer]!;
+    const next = blocks.nextVersion[this.#version]!;
     if (next !== NONE) {
       if (history.call[versions.producer[next]!]! > now) return false;
       this.#enterVersion(next);
@@ -188,7 +193,7 @@ class PlacementSweep<S, I, O> {
       if (unseen !== undefined) this.#applyUnobservedOperation(unseen);
       else if (!this.#tryBeginBlockEarly(now) && !this.#tryMoveBlockToEnd(now)) return false;
     }
-    return this.slots.slotOf[looker] !== NONE;
+    return this.slots.slotOf[observer] !== NONE;
   }
 
   #findUnobservedCas(now: number): number | undefined {
@@ -240,7 +245,7 @@ class PlacementSweep<S, I, O> {
   /** Enters the remaining versions of the current block, then begins `block`. */
   #beginBlock(block: number): void {
     const { blocks } = this.#facts;
-    for (let next = blocks.next[this.#version]!; next !== NONE; next = blocks.next[next]!)
+    for (let next = blocks.nextVersion[this.#version]!; next !== NONE; next = blocks.nextVersion[next]!)
       this.#enterVersion(next);
     this.#hasBlockBegun[block] = 1;
     this.#block = block;
@@ -249,10 +254,10 @@ class PlacementSweep<S, I, O> {
   }
 
   #schedule(block: number): void {
-    const { next, root, firstReturn } = this.#facts.blocks;
-    if (next[root[block]!] === NONE) return;
+    const { nextVersion, root, firstReturn } = this.#facts.blocks;
+    if (nextVersion[root[block]!] === NONE) return;
     const versions: number[] = [];
-    for (let v = root[block]!; v !== NONE; v = next[v]!) versions.push(v);
+    for (let v = root[block]!; v !== NONE; v = nextVersion[v]!) versions.push(v);
     let due = Infinity;
     for (const version of versions.reverse()) {
       due = Math.min(due, firstReturn[version]!);
@@ -272,15 +277,19 @@ class PlacementSweep<S, I, O> {
 
   #setCurrentVersion(version: number): void {
     const { state, producer, versionByOperation } = this.#facts.versions;
-    const by = producer[version]!;
-    const unseen = this.#facts.history.kindOf[by] === UPDATE && versionByOperation[by] === version;
-    this.#text = unseen ? this.#currentText() + this.#facts.history.appends.get(by)! : undefined;
+    const producingOperation = producer[version]!;
+    const unseen =
+      this.#facts.history.kindOf[producingOperation] === UPDATE &&
+      versionByOperation[producingOperation] === version;
+    this.#text = unseen
+      ? this.#currentText() + this.#facts.history.appends.get(producingOperation)!
+      : undefined;
     this.#version = version;
     this.#state = this.#text === undefined ? state[version]! : (this.#stateOf(this.#text) ?? NONE);
     if (this.#pendingFailedCas.length === 0) return;
     const looking = this.#pendingFailedCas;
     this.#pendingFailedCas = [];
-    for (const looker of looking) this.#placeObserver(looker);
+    for (const observer of looking) this.#placeObserver(observer);
   }
 
   /**

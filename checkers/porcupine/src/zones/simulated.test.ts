@@ -43,7 +43,7 @@ describe.each(Object.entries(WEIGHTS))('%s', (name, weights) => {
           clients: 2 + random.int(random.pick([4, 20])),
           keys: 1,
           weights,
-          unknown: random.pick([0, 0.05, 0.2, 0.5]),
+          unknownOutcomeShare: random.pick([0, 0.05, 0.2, 0.5]),
         });
         const history = withChangedResults(simulated, random.int(3), random);
         const answer = runAlgorithm(zones, history);
@@ -63,9 +63,9 @@ describe.each(Object.entries(WEIGHTS))('%s', (name, weights) => {
   );
 });
 
-function runAlgorithm(make: MakeAlgorithm, history: readonly KvOperation[]): AlgorithmResult {
+function runAlgorithm(makeAlgorithm: MakeAlgorithm, history: readonly KvOperation[]): AlgorithmResult {
   try {
-    return make(kv(), { operations: history }, new Budget({ timeout: JIT_TIMEOUT_MS })).run();
+    return makeAlgorithm(kv(), { operations: history }, new Budget({ timeout: JIT_TIMEOUT_MS })).run();
   } catch (error) {
     if (error instanceof OutOfBudget) return { kind: 'undecided', why: error.message };
     throw error;
@@ -81,9 +81,11 @@ function withChangedResults(
   const observers = history.filter(({ input, output }) => output && (input.f === 'get' || input.f === 'cas'));
   if (times === 0 || observers.length === 0) return history;
   const victim = random.pick(observers);
-  const near = history.indexOf(victim) + random.int(31) - 15;
-  const seen: Value = history.at(near)?.output?.value ?? null;
+  const nearbyIndex = history.indexOf(victim) + random.int(31) - 15;
+  const seen: Value = history.at(nearbyIndex)?.output?.value ?? null;
   const output = victim.input.f === 'cas' ? { ok: !victim.output!.ok } : { value: seen };
-  const once = history.map((operation) => (operation === victim ? { ...operation, output } : operation));
-  return withChangedResults(once, times - 1, random);
+  const changedHistory = history.map((operation) =>
+    operation === victim ? { ...operation, output } : operation,
+  );
+  return withChangedResults(changedHistory, times - 1, random);
 }

@@ -16,7 +16,7 @@ import { NONE } from '../kinds.ts';
 import { INITIAL_VERSION, type Versions } from './versions.ts';
 
 /** Maximum number of slots that `tryMoveBlockToEnd` looks back. */
-const MAX_LOOK_BACK = 32;
+const MAX_LOOK_BACK_SLOTS = 32;
 /** Marks a no-op or failed cas that has no position in the linearization yet but may get one later. */
 const NOT_YET_PLACED = -2;
 
@@ -57,8 +57,8 @@ export class Slots {
   }
 
   /** Linearizes a no-op or failed cas in the latest state. */
-  placeInLatestState(looker: number): void {
-    this.#placeObserver(looker, this.versions.length - 1);
+  placeInLatestState(observer: number): void {
+    this.#placeObserver(observer, this.versions.length - 1);
   }
 
   /**
@@ -72,7 +72,7 @@ export class Slots {
     const count = this.versions.length;
     let lasts = -Infinity;
     let end = count;
-    for (let slot = count - 1; slot > 0 && slot >= count - MAX_LOOK_BACK; slot--) {
+    for (let slot = count - 1; slot > 0 && slot >= count - MAX_LOOK_BACK_SLOTS; slot--) {
       const block = this.#blockBySlot[slot]!;
       if (block <= 0 || this.#stateOf[this.versions[slot]!] === NONE) return NONE;
       if (this.#blockBySlot[slot - 1] === block) continue;
@@ -102,28 +102,28 @@ export class Slots {
      * Operations called after that time cannot be placed in an earlier slot.
      */
     let wentOn = Infinity;
-    const places = lookers.map((looker) => {
-      const slot = this.slotOf[looker]!;
+    const places = lookers.map((observer) => {
+      const slot = this.slotOf[observer]!;
       // No operation of the block had returned when this operation was called, so this one may precede the block.
-      if (call[looker]! <= due) {
+      if (call[observer]! <= due) {
         if (slot >= end) return slot - shift;
-        const place = this.#newSlotFor(begin, end, looker, wentOn < call[looker]!);
-        if (place === begin) wentOn = Math.min(wentOn, returned[looker]!);
+        const place = this.#newSlotFor(begin, end, observer, wentOn < call[observer]!);
+        if (place === begin) wentOn = Math.min(wentOn, returned[observer]!);
         if (place !== NONE) return place;
       }
       // Otherwise the operation moves with the block, if all later blocks' operations were called by its return.
-      if (slot < end && returned[looker]! >= lasts) return slot + count - end;
-      if (returned[looker]! >= over && from[looker] !== last) return count - 1;
-      return returned[looker]! > now ? NOT_YET_PLACED : NONE;
+      if (slot < end && returned[observer]! >= lasts) return slot + count - end;
+      if (returned[observer]! >= over && from[observer] !== last) return count - 1;
+      return returned[observer]! > now ? NOT_YET_PLACED : NONE;
     });
     if (places.includes(NONE) || !this.#respectsRealTime(lookers, places)) return false;
     this.versions.push(...this.versions.splice(begin, shift));
     this.#blockBySlot.push(...this.#blockBySlot.splice(begin, shift));
     this.#lastObserverBySlot.fill(NONE, begin);
-    lookers.forEach((looker, i) => {
-      if (places[i] !== NOT_YET_PLACED) return this.#placeObserver(looker, places[i]!);
-      this.slotOf[looker] = NONE;
-      again.push(looker);
+    lookers.forEach((observer, i) => {
+      if (places[i] !== NOT_YET_PLACED) return this.#placeObserver(observer, places[i]!);
+      this.slotOf[observer] = NONE;
+      again.push(observer);
     });
     return true;
   }
@@ -133,14 +133,14 @@ export class Slots {
    * is the preceding slot or, if the preceding slot has the state that the cas expected or `isLate` is set, the
    * following slot. Returns `NONE` if neither fits.
    */
-  #newSlotFor(begin: number, end: number, looker: number, isLate: boolean): number {
+  #newSlotFor(begin: number, end: number, observer: number, isLate: boolean): number {
     const { call, return: returned, from } = this.#history;
-    const rejected = from[looker];
+    const rejected = from[observer];
     if (!isLate && this.#stateOf[this.versions[begin - 1]!] !== rejected) return begin - 1;
     // Of the operations in the following slot, only the one that produces the state must precede this one.
     const next = this.versions[end]!;
     const mayBeThere =
-      call[this.#producerBySlot[next]!]! <= returned[looker]! && this.#stateOf[next] !== rejected;
+      call[this.#producerBySlot[next]!]! <= returned[observer]! && this.#stateOf[next] !== rejected;
     return mayBeThere ? begin : NONE;
   }
 
@@ -148,11 +148,11 @@ export class Slots {
   #respectsRealTime(lookers: readonly number[], places: readonly number[]): boolean {
     const { call, return: returned } = this.#history;
     const returning = [...lookers.keys()].sort((a, b) => returned[lookers[a]!]! - returned[lookers[b]!]!);
-    let gone = 0;
+    let returnedCount = 0;
     let latest = NONE;
-    return lookers.every((looker, i) => {
-      for (; returned[lookers[returning[gone]!]!]! < call[looker]!; gone++)
-        latest = Math.max(latest, places[returning[gone]!]!);
+    return lookers.every((observer, i) => {
+      for (; returned[lookers[returning[returnedCount]!]!]! < call[observer]!; returnedCount++)
+        latest = Math.max(latest, places[returning[returnedCount]!]!);
       return places[i] === NOT_YET_PLACED || places[i]! >= latest;
     });
   }
@@ -162,17 +162,17 @@ export class Slots {
     const found: number[] = [];
     for (let slot = begin; slot < end; slot++)
       for (
-        let looker = this.#lastObserverBySlot[slot]!;
-        looker !== NONE;
-        looker = this.#previousObserver[looker]!
+        let observer = this.#lastObserverBySlot[slot]!;
+        observer !== NONE;
+        observer = this.#previousObserver[observer]!
       )
-        found.push(looker);
+        found.push(observer);
     return found;
   }
 
-  #placeObserver(looker: number, slot: number): void {
-    this.slotOf[looker] = slot;
-    this.#previousObserver[looker] = this.#lastObserverBySlot[slot]!;
-    this.#lastObserverBySlot[slot] = looker;
+  #placeObserver(observer: number, slot: number): void {
+    this.slotOf[observer] = slot;
+    this.#previousObserver[observer] = this.#lastObserverBySlot[slot]!;
+    this.#lastObserverBySlot[slot] = observer;
   }
 }

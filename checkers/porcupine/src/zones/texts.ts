@@ -90,17 +90,22 @@ export class StringProducerIndex {
   }
 
   #combineProducers(text: string, splits: readonly AppendSplit[]): Producer {
-    let made: Producer =
+    let producer: Producer =
       (this.#isBase(text) ? this.#producerByBaseString.get(text) : undefined) ?? NO_PRODUCER;
     let only: AppendSplit | undefined;
     for (const split of splits) {
       const before = this.#producers.get(split.prefix)!;
       if (before === NO_PRODUCER) continue;
-      if (made !== NO_PRODUCER || only || before === SEVERAL_PRODUCERS || split.append === SEVERAL_PRODUCERS)
-        made = SEVERAL_PRODUCERS;
+      if (
+        producer !== NO_PRODUCER ||
+        only ||
+        before === SEVERAL_PRODUCERS ||
+        split.append === SEVERAL_PRODUCERS
+      )
+        producer = SEVERAL_PRODUCERS;
       else only = split;
     }
-    if (made !== NO_PRODUCER || !only) return made;
+    if (producer !== NO_PRODUCER || !only) return producer;
     return this.#newVersion(only.append, this.#producers.get(only.prefix) ?? NONE);
   }
 }

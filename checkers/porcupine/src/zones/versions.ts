@@ -5,7 +5,7 @@
  */
 import type { Budget } from '../budget.ts';
 import type { Model } from '../model.ts';
-import { undecided, type History, type Undecided } from './history.ts';
+import { undecided, type History, type UndecidedResult } from './history.ts';
 import { UNKNOWN_CAS, CAS, NONE, UPDATE, WRITE } from '../kinds.ts';
 import { NO_PRODUCER, SEVERAL_PRODUCERS, StringProducerIndex, type Producer } from './texts.ts';
 
@@ -39,21 +39,21 @@ export function versionsOf<S, I, O>(
   model: Model<S, I, O>,
   history: History<S, I, O>,
   budget: Budget,
-): Versions | Undecided {
-  const { kindOf, from, to, states, initial, appends, scratch } = history;
-  const most = kindOf.length + 1;
-  const own = scratch.int32(kindOf.length, NONE);
-  const makers = scratch.int32(most, NONE);
-  const leads = scratch.int32(most, NONE);
+): Versions | UndecidedResult {
+  const { kindOf, from, to, states, initialState, appends, scratch } = history;
+  const maxVersions = kindOf.length + 1;
+  const versionByOperation = scratch.int32(kindOf.length, NONE);
+  const makers = scratch.int32(maxVersions, NONE);
+  const leads = scratch.int32(maxVersions, NONE);
   const made = scratch.int32(states.size, NO_PRODUCER);
-  leads[INITIAL_VERSION] = initial;
-  made[initial] = INITIAL_VERSION;
+  leads[INITIAL_VERSION] = initialState;
+  made[initialState] = INITIAL_VERSION;
   let count = 1;
   for (let i = 0; i < kindOf.length; i++) {
     const kind = kindOf[i]!;
     if (kind < WRITE) continue;
     const version = count++;
-    own[i] = version;
+    versionByOperation[i] = version;
     makers[version] = i;
     if (kind === UPDATE) continue;
     const leadsTo = to[i]!;
@@ -65,12 +65,13 @@ export function versionsOf<S, I, O>(
   const maker = makers.subarray(0, count);
   const state = leads.subarray(0, count);
   const parent = scratch.int32(count, NONE);
-  const versions = { producer: maker, parent, state, versionByState: made, versionByOperation: own };
+  const versions = { producer: maker, parent, state, versionByState: made, versionByOperation };
   const all = appends.size === 0 ? versions : withAppendVersions(model, history, versions, budget);
   if ('why' in all) return all;
   for (let v = 1; v < count; v++) {
-    const by = maker[v]!;
-    if (kindOf[by] === CAS || kindOf[by] === UNKNOWN_CAS) all.parent[v] = made[from[by]!]!;
+    const producingOperation = maker[v]!;
+    if (kindOf[producingOperation] === CAS || kindOf[producingOperation] === UNKNOWN_CAS)
+      all.parent[v] = made[from[producingOperation]!]!;
   }
   return all;
 }
@@ -81,7 +82,7 @@ function withAppendVersions<S, I, O>(
   history: History<S, I, O>,
   { producer, parent, state, versionByState, versionByOperation }: Versions,
   budget: Budget,
-): Versions | Undecided {
+): Versions | UndecidedResult {
   const { from, states, appends } = history;
   const bases = baseStrings(model, history, versionByState);
   if ('why' in bases) return bases;
@@ -112,14 +113,14 @@ function withAppendVersions<S, I, O>(
 /** Returns the strings that exist without any append, with their versions. */
 function baseStrings<S, I, O>(
   model: Model<S, I, O>,
-  { states, initial }: History<S, I, O>,
+  { states, initialState }: History<S, I, O>,
   made: Int32Array,
-): ReadonlyMap<string, Producer> | Undecided {
+): ReadonlyMap<string, Producer> | UndecidedResult {
   const bases = new Map<string, Producer>();
   for (let state = 0; state < states.size; state++) {
     const text = model.text?.(states.get(state));
     if (text === undefined) return undecided('some states do not support append');
-    if (text === '' && state !== initial) return undecided('two states are the empty string');
+    if (text === '' && state !== initialState) return undecided('two states are the empty string');
     if (made[state] !== NO_PRODUCER) bases.set(text, made[state]!);
   }
   return bases;

@@ -39,12 +39,19 @@ function expectBruteForceAgrees<S, I, O>(
 }
 
 const OPERATION_MIXES: Readonly<Record<string, OperationWeights>> = {
-  'unique values': { read: 4, write: 4, cas: 0, append: 0, unknown: 0.1, values: 'unique' },
-  'cas and unknown outcomes': { read: 3, write: 2, cas: 5, append: 0, unknown: 0.4, values: 'unique' },
-  'few values': { read: 4, write: 3, cas: 2, append: 0, unknown: 0.2, values: 'few' },
-  appends: { read: 4, write: 1, cas: 0, append: 4, unknown: 0.3, values: 'unique' },
-  'appends and cas': { read: 3, write: 1, cas: 2, append: 3, unknown: 0.3, values: 'unique' },
-  'ambiguous appends': { read: 4, write: 1, cas: 1, append: 4, unknown: 0.2, values: 'few' },
+  'unique values': { read: 4, write: 4, cas: 0, append: 0, unknownOutcomeShare: 0.1, values: 'unique' },
+  'cas and unknown outcomes': {
+    read: 3,
+    write: 2,
+    cas: 5,
+    append: 0,
+    unknownOutcomeShare: 0.4,
+    values: 'unique',
+  },
+  'few values': { read: 4, write: 3, cas: 2, append: 0, unknownOutcomeShare: 0.2, values: 'few' },
+  appends: { read: 4, write: 1, cas: 0, append: 4, unknownOutcomeShare: 0.3, values: 'unique' },
+  'appends and cas': { read: 3, write: 1, cas: 2, append: 3, unknownOutcomeShare: 0.3, values: 'unique' },
+  'ambiguous appends': { read: 4, write: 1, cas: 1, append: 4, unknownOutcomeShare: 0.2, values: 'few' },
 };
 
 describe.each(Object.entries(OPERATION_MIXES))('%s', (_, mix) => {

@@ -14,7 +14,7 @@ import { zones } from './zones.ts';
 type Row = readonly [name: string, expected: 'valid' | readonly number[] | string, drawing: string];
 
 const REGISTER_CASES: readonly Row[] = [
-  ['nothing happened', 'valid', ''],
+  ['an empty history', 'valid', ''],
   [
     'a read of what was never written',
     [1],
@@ -43,7 +43,7 @@ const REGISTER_CASES: readonly Row[] = [
      read → 1          |--|`,
   ],
   [
-    'backward blocks overlap as they like',
+    'overlapping backward blocks',
     'valid',
     `write 1  |------------|
      write 2    |------------|
@@ -84,7 +84,7 @@ const REGISTER_CASES: readonly Row[] = [
      read → 1                   |--|`,
   ],
   [
-    'cas that make each other',
+    'cas operations that depend on each other in a cycle',
     [0, 1],
     `cas 2 1 → ok  |--|
      cas 1 2 → ok  |--|`,
@@ -305,7 +305,7 @@ const KV_CASES: readonly Row[] = [
      cas aa b → mismatch                  |--|`,
   ],
   [
-    'a text with two ways to make it',
+    'a string that two sequences of operations can produce',
     'an observed value may have been written by more than one operation',
     `append a   |--|
      append b   |--|
@@ -323,13 +323,13 @@ describe.each([
     (_name, expected, drawing) => {
       const history = timeline(drawing);
       const answer = zones(model, { operations: history }, new Budget({})).run();
-      const said =
+      const actual =
         answer.kind === 'invalid'
           ? answer.suspects!.toSorted((a, b) => a - b)
           : answer.kind === 'undecided'
             ? answer.why
             : 'valid';
-      expect(said).toEqual(expected);
+      expect(actual).toEqual(expected);
       if (answer.kind === 'valid') expect(verifyWitness(model, history, answer.witness)).toBeUndefined();
     },
   );

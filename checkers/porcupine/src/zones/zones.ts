@@ -13,7 +13,7 @@ import type { PartitionOperations, Model } from '../model.ts';
 import { buildBlocks } from './blocks.ts';
 import { collectEvidence } from './evidence.ts';
 import { longestValidPrefix, pendingEffectsAreUnchanged, type PrefixResult } from './first-violation.ts';
-import { prefixUntil, toNumberedHistory, undecided, type History, type Undecided } from './history.ts';
+import { prefixUntil, toNumberedHistory, undecided, type History, type UndecidedResult } from './history.ts';
 import { NONE } from '../kinds.ts';
 import { orderBlocks } from './order.ts';
 import { placeOperations } from './placement.ts';
@@ -22,30 +22,30 @@ import { versionsOf, type Versions } from './versions.ts';
 /** Creates the algorithm. `read` returns the numeric history, if the operations were already recorded as rows. */
 export function zones<S, I, O>(
   model: Model<S, I, O>,
-  given: PartitionOperations<I, O>,
+  givenOperations: PartitionOperations<I, O>,
   budget: Budget,
-  read?: () => History<S, I, O> | Undecided,
+  read?: () => History<S, I, O> | UndecidedResult,
 ): Algorithm {
-  return new Zones(model, given, budget, read);
+  return new Zones(model, givenOperations, budget, read);
 }
 
-const NO_PROGRESS: Progress = { explained: 0, longest: [] };
+const NO_PROGRESS: Progress = { explainedCount: 0, longestLinearization: [] };
 
 class Zones<S, I, O> implements Algorithm {
   readonly #model: Model<S, I, O>;
   readonly #givenOperations: PartitionOperations<I, O>;
   readonly #budget: Budget;
-  readonly #readHistory: (() => History<S, I, O> | Undecided) | undefined;
+  readonly #readHistory: (() => History<S, I, O> | UndecidedResult) | undefined;
   #explainedProgress = (): Progress => NO_PROGRESS;
 
   constructor(
     model: Model<S, I, O>,
-    given: PartitionOperations<I, O>,
+    givenOperations: PartitionOperations<I, O>,
     budget: Budget,
-    read: (() => History<S, I, O> | Undecided) | undefined,
+    read: (() => History<S, I, O> | UndecidedResult) | undefined,
   ) {
     this.#model = model;
-    this.#givenOperations = given;
+    this.#givenOperations = givenOperations;
     this.#budget = budget;
     this.#readHistory = read;
   }
@@ -64,15 +64,21 @@ class Zones<S, I, O> implements Algorithm {
     if (!('suspects' in decision)) return this.#validResult(history, decision);
     this.#explainedProgress = () => {
       if (scratch.generation !== lease) return NO_PROGRESS;
-      const { completions, isMaximal, until, next, order, violation } = longestValidPrefix(
+      const { completions, isMaximal, lastReturnTime, nextReturnTime, order, violation } = longestValidPrefix(
         history,
         decision,
         decide,
       );
-      if (!pendingEffectsAreUnchanged(this.#model, history, until)) return NO_PROGRESS;
-      const isCertain = violation !== undefined && pendingEffectsAreUnchanged(this.#model, history, next);
+      if (!pendingEffectsAreUnchanged(this.#model, history, lastReturnTime)) return NO_PROGRESS;
+      const isCertain =
+        violation !== undefined && pendingEffectsAreUnchanged(this.#model, history, nextReturnTime);
       const suspects = isCertain && { suspects: idsOf(history, new Set(violation.suspects)) };
-      return { explained: completions, isMaximal, longest: idsOf(history, order), ...suspects };
+      return {
+        explainedCount: completions,
+        isMaximal,
+        longestLinearization: idsOf(history, order),
+        ...suspects,
+      };
     };
     return {
       kind: 'invalid',
@@ -97,21 +103,23 @@ class Zones<S, I, O> implements Algorithm {
       this.#readHistory !== undefined &&
       history.givenOperations === this.#givenOperations &&
       history.appends.size === 0;
-    const course = isRead ? { order, columns: history, initial: history.initial } : undefined;
-    return new LazyLinearization(() => idsOf(history, order), course);
+    const rowLinearization = isRead
+      ? { order, columns: history, initialState: history.initialState }
+      : undefined;
+    return new LazyLinearization(() => idsOf(history, order), rowLinearization);
   }
 
-  #decidePrefix(whole: History<S, I, O>, versions: Versions, until: number): PrefixResult {
-    const history = prefixUntil(whole, until);
-    const evidence = collectEvidence(history, versions, until, this.#budget);
+  #decidePrefix(wholeHistory: History<S, I, O>, versions: Versions, cutoffTime: number): PrefixResult {
+    const history = prefixUntil(wholeHistory, cutoffTime);
+    const evidence = collectEvidence(history, versions, cutoffTime, this.#budget);
     if ('suspects' in evidence) return evidence;
-    const blocks = buildBlocks(history, versions, evidence, until, this.#budget);
+    const blocks = buildBlocks(history, versions, evidence, cutoffTime, this.#budget);
     if ('suspects' in blocks) return blocks;
     const order = orderBlocks(blocks, history.scratch);
     if ('suspects' in order) return order;
     if (evidence.undecidedReason !== undefined) return undecided(evidence.undecidedReason);
     return placeOperations(
-      { model: this.#model, history, versions, evidence, blocks, order, until },
+      { model: this.#model, history, versions, evidence, blocks, order, cutoffTime },
       this.#budget,
     );
   }

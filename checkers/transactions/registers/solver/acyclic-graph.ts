@@ -25,13 +25,13 @@ interface Adjacency {
 
 export class AcyclicGraph {
   readonly ordering: NodeOrder;
-  readonly #forward: Adjacency;
-  readonly #backward: Adjacency;
+  readonly #forwardEdges: Adjacency;
+  readonly #backwardEdges: Adjacency;
   readonly #labels = new Int32List();
   readonly #budget: Budget;
   readonly #onMove: (node: number) => void;
   /** By node: the search that visited it last, the node that it was reached from, and the added edge used, or -1. */
-  readonly #visited: Int32Array;
+  readonly #lastVisitingSearch: Int32Array;
   readonly #parents: Int32Array;
   readonly #parentEdges: Int32Array;
   #search = 0;
@@ -41,8 +41,8 @@ export class AcyclicGraph {
     this.ordering = { nodes: ordering.nodes.slice(), positions: ordering.positions.slice() };
     this.#budget = budget;
     this.#onMove = onMove;
-    [this.#forward, this.#backward] = adjacenciesOf(graph);
-    this.#visited = new Int32Array(graph.nodes);
+    [this.#forwardEdges, this.#backwardEdges] = adjacenciesOf(graph);
+    this.#lastVisitingSearch = new Int32Array(graph.nodes);
     this.#parents = new Int32Array(graph.nodes);
     this.#parentEdges = new Int32Array(graph.nodes);
   }
@@ -57,19 +57,19 @@ export class AcyclicGraph {
     const { positions } = this.ordering;
     if (positions[from]! > positions[to]!) {
       const [low, high] = [positions[to]!, positions[from]!];
-      const descendants = this.#reachableBetween(this.#forward, to, from, low, high);
+      const descendants = this.#reachableBetween(this.#forwardEdges, to, from, low, high);
       if (descendants === undefined) return this.#buildCycle(from, to, label);
-      this.#reorder(this.#reachableBetween(this.#backward, from, to, low, high)!, descendants);
+      this.#reorder(this.#reachableBetween(this.#backwardEdges, from, to, low, high)!, descendants);
     }
-    addEdge(this.#forward, from, to);
-    addEdge(this.#backward, to, from);
+    addEdge(this.#forwardEdges, from, to);
+    addEdge(this.#backwardEdges, to, from);
     this.#labels.push(label);
     return undefined;
   }
 
   /** Removes the most recently added edges until `size` remain. */
   truncate(size: number): void {
-    const [forward, backward] = [this.#forward, this.#backward];
+    const [forward, backward] = [this.#forwardEdges, this.#backwardEdges];
     for (let edge = this.size - 1; edge >= size; edge--) {
       forward.last[backward.ends.at(edge)] = forward.previous.at(edge);
       backward.last[forward.ends.at(edge)] = backward.previous.at(edge);
@@ -88,7 +88,7 @@ export class AcyclicGraph {
   ): number[] | undefined {
     const { rows, fixed, last, previous, ends } = edges;
     const { positions } = this.ordering;
-    const visited = this.#visited;
+    const visited = this.#lastVisitingSearch;
     const search = ++this.#search;
     const reached = [start];
     // Pairs of a node and one of its added edges, followed only once the fixed edges are exhausted.

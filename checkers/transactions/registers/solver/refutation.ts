@@ -25,10 +25,10 @@ export function verifyRefutation<C extends Choice>(
     budget.spend(100);
     if (choice !== undefined) {
       choices.push(choice);
-      const offered = new Set(
+      const offeredOptions = new Set(
         literals.map((literal) => ((literal & 1) === 0 ? String(options[literal >> 1]) : '')),
       );
-      isSound &&= choice.options.every((edges) => offered.has(String(edges)));
+      isSound &&= choice.options.every((edges) => offeredOptions.has(String(edges)));
     } else if (cycle !== undefined) {
       const assumed = literals.flatMap((literal) => ((literal & 1) === 1 ? options[literal >> 1]! : []));
       const found = pathsOf(graph, cycle, assumed);

@@ -113,10 +113,10 @@ class Solver<C extends Choice> {
   /** How far the edges lead backward in the current order; 0 if the order satisfies them. */
   #backwardDistance(edges: readonly number[]): number {
     const { positions } = this.#graph.ordering;
-    let most = 0;
+    let maxDistance = 0;
     for (let at = 0; at < edges.length; at += 2)
-      most = Math.max(most, positions[edges[at]!]! - positions[edges[at + 1]!]!);
-    return most;
+      maxDistance = Math.max(maxDistance, positions[edges[at]!]! - positions[edges[at + 1]!]!);
+    return maxDistance;
   }
 
   /** Takes the open option that changes the order least. Returns a conflict if the choice has no options. */
@@ -177,11 +177,14 @@ class Solver<C extends Choice> {
     this.#trail.push(literal);
   }
 
-  /** Derives the clause `kept` from a clause whose other literals are false at level 0. */
-  #resolveWithUnits(clause: Clause<C>, kept: number[]): Clause<C> {
-    const removed = clause.literals.filter((literal) => !kept.includes(literal));
+  /** Derives the clause `keptLiterals` from a clause whose other literals are false at level 0. */
+  #resolveWithUnits(clause: Clause<C>, keptLiterals: number[]): Clause<C> {
+    const removed = clause.literals.filter((literal) => !keptLiterals.includes(literal));
     if (removed.length === 0) return clause;
-    return { literals: kept, premises: [clause, ...removed.map((literal) => this.#reasons[literal >> 1]!)] };
+    return {
+      literals: keptLiterals,
+      premises: [clause, ...removed.map((literal) => this.#reasons[literal >> 1]!)],
+    };
   }
 
   /** Returns a clause that the assignment falsifies, if one arises. */

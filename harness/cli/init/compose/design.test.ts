@@ -30,15 +30,15 @@ const ETCD_SERVICE = {
 };
 
 /** Returns the design and its plan, after checking that the plan is valid and has no password. */
-function designAndPlanOf(given: Services, preferred?: readonly string[]) {
-  const design = designOf(projectFromConfig({ name: 'shop', services: given }).services, preferred);
+function designAndPlanOf(givenServices: Services, preferred?: readonly string[]) {
+  const design = designOf(projectFromConfig({ name: 'shop', services: givenServices }).services, preferred);
   const isModule = (design.client.name ?? design.client.client?.['sql']) === undefined;
   const text = firstPlan(design, {
     name: 'shop',
     files: ['compose.yaml'],
     module: isModule ? './client.mjs' : undefined,
   });
-  const kinds = [...design.targets, ...design.others].map(({ kind, replicas }) => [
+  const kinds = [...design.targets, ...design.otherServices].map(({ kind, replicas }) => [
     kind,
     {
       names: replicas === 1 ? [kind] : Array.from({ length: replicas }, (_, index) => `${kind}-${index + 1}`),
@@ -277,8 +277,8 @@ test('an unsupported auxiliary service is omitted with its dependents, but an un
     services: { agent: {}, db: { image: 'redis' }, web: dependsOn('agent') },
   });
   const refusing = (name: string) =>
-    services.map((one) => (one.name === name ? { ...one, refused: ['`privileged`'] } : one));
-  expect(designOf(refusing('agent')).omitted.map(({ reason }) => reason)).toEqual([
+    services.map((one) => (one.name === name ? { ...one, refusedSettings: ['`privileged`'] } : one));
+  expect(designOf(refusing('agent')).omittedServices.map(({ reason }) => reason)).toEqual([
     'not supported: `privileged`',
     'depends on agent',
   ]);

@@ -11,13 +11,13 @@ export interface Design {
   /** The name of the product, or the image if the product is unknown. */
   readonly title: string;
   /** What identified the product. Empty if it is unknown. */
-  readonly signs: readonly string[];
+  readonly productEvidence: readonly string[];
   /** The services that faults hit. */
   readonly targets: readonly Service[];
   /** The services that run without being part of the system. */
-  readonly others: readonly Service[];
+  readonly otherServices: readonly Service[];
   readonly jobs: readonly Service[];
-  readonly omitted: readonly { readonly service: Service; readonly reason: string }[];
+  readonly omittedServices: readonly { readonly service: Service; readonly reason: string }[];
   readonly client: ClientChoice;
   readonly guesses: readonly string[];
   readonly edits: readonly string[];
@@ -36,35 +36,38 @@ export function designOf(services: readonly Service[], preferred: readonly strin
     throw new SetupError(
       `the system under test (${namesOf(targets)}) cannot run. Not supported in ${refusals}. Change this in an override file, where \`KEY: !reset null\` removes a key, and pass both files with --from; or choose another system with --service`,
     );
-  const named = services.filter(({ name }) => preferred.includes(name));
-  const omitted = omittedServices(parts, [...targets, ...named]);
-  const kept = parts.filter(({ service }) => !omitted.some((one) => one.service === service));
-  const jobs = kept.filter(({ role }) => role === 'job');
+  const preferredServices = services.filter(({ name }) => preferred.includes(name));
+  const omitted = omittedServices(parts, [...targets, ...preferredServices]);
+  const keptParts = parts.filter(({ service }) => !omitted.some((one) => one.service === service));
+  const jobs = keptParts.filter(({ role }) => role === 'job');
   const client = clientFor(
     system,
-    kept.map(({ service }) => service),
+    keptParts.map(({ service }) => service),
   );
   const guessed = (list: readonly ServiceRole[]): string =>
     namesOf(list.filter(({ isGuess }) => isGuess).map(({ service }) => service));
-  const [guessedJobs, guessedOut] = [guessed(jobs), guessed(parts.filter((part) => !kept.includes(part)))];
+  const [guessedJobs, guessedOut] = [
+    guessed(jobs),
+    guessed(parts.filter((part) => !keptParts.includes(part))),
+  ];
   const needed = parts
-    .filter((part) => !kept.includes(part) && !isAuxiliary(part))
+    .filter((part) => !keptParts.includes(part) && !isAuxiliary(part))
     .map(({ service }) => service);
   const rivals = system.alternatives.map((group) => namesOf(group.services)).join('; ');
   return {
     title: client.title ?? titleOf(system),
-    signs: system.signs,
+    productEvidence: system.productEvidence,
     targets,
-    others: kept
+    otherServices: keptParts
       .filter((part) => !jobs.includes(part) && !targets.includes(part.service))
       .map(({ service }) => service),
     jobs: jobs.map(({ service }) => service),
-    omitted,
+    omittedServices: omitted,
     client,
     guesses: applicableRemarks([
       rivals !== '' &&
         `check the targets: the system under test could also be ${rivals}; to choose, run init again with --service`,
-      String(system.signs) === 'name' &&
+      String(system.productEvidence) === 'name' &&
         `check the client: only the names of the services suggest ${titleOf(system)}`,
       ...(client.guesses ?? []),
       guessedJobs !== '' && `check \`jobs\`: only the name suggests that the service exits: ${guessedJobs}`,
@@ -82,19 +85,25 @@ function titleOf({ product, services }: ServiceGroup): string {
 }
 
 /** Returns the services that cannot run, and the bystanders that no remaining service uses. */
-function omittedServices(parts: readonly ServiceRole[], required: readonly Service[]): Design['omitted'] {
+function omittedServices(
+  parts: readonly ServiceRole[],
+  requiredServices: readonly Service[],
+): Design['omittedServices'] {
   const all = parts.map(({ service }) => service);
   const blockerOf = (service: Service) =>
-    withDependencies([service], all).find(({ refused }) => refused.length > 0);
+    withDependencies([service], all).find(({ refusedSettings }) => refusedSettings.length > 0);
   const runnable = parts.filter(({ service }) => blockerOf(service) === undefined);
-  const kept = new Set(runnable.filter((part) => !isAuxiliary(part) || required.includes(part.service)));
-  for (const { service } of kept)
-    for (const other of runnable) if (usesService(service, other.service)) kept.add(other);
+  const keptParts = new Set(
+    runnable.filter((part) => !isAuxiliary(part) || requiredServices.includes(part.service)),
+  );
+  for (const { service } of keptParts)
+    for (const other of runnable) if (usesService(service, other.service)) keptParts.add(other);
   return parts
-    .filter((part) => !kept.has(part))
+    .filter((part) => !keptParts.has(part))
     .map(({ service, role }) => {
       const blocker = blockerOf(service);
-      if (blocker === service) return { service, reason: `not supported: ${service.refused.join(', ')}` };
+      if (blocker === service)
+        return { service, reason: `not supported: ${service.refusedSettings.join(', ')}` };
       if (blocker !== undefined) return { service, reason: `depends on ${blocker.name}` };
       return { service, reason: role === 'observer' ? 'monitoring or administration' : 'a client' };
     });

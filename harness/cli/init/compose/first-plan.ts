@@ -20,10 +20,10 @@ export function firstPlan(
   design: Design,
   { name, files, module, hasSelectedServices: isSelection }: FirstPlanOptions,
 ): string {
-  const { client: choice, targets, others, jobs, omitted, edits, guesses, notes } = design;
-  const services = [...targets, ...others, ...jobs];
+  const { client: choice, targets, otherServices, jobs, omittedServices, edits, guesses, notes } = design;
+  const services = [...targets, ...otherServices, ...jobs];
   const isSubset =
-    omitted.length > 0 || isSelection || services.some(({ model }) => model.profiles.length > 0);
+    omittedServices.length > 0 || isSelection || services.some(({ model }) => model.profiles.length > 0);
   const listedJobs = jobs.filter(({ isAwaited }) => !isAwaited);
   const client = Object.entries({ to: clientNodesOf(choice), module, ...choice.client });
   const system = [
@@ -71,24 +71,24 @@ export function clientNodesOf({ to, usesSingleReplica: isSingle }: ClientChoice)
 }
 
 /** The first crash always hits a node that clients talk to, so that a short run cannot miss all of them. */
-function faultsOf({ targets, others, client }: Design): readonly string[] {
-  const among = (services: readonly Service[]): string =>
-    services.length === targets.length + others.length
+function faultsOf({ targets, otherServices, client }: Design): readonly string[] {
+  const amongField = (services: readonly Service[]): string =>
+    services.length === targets.length + otherServices.length
       ? ''
       : `, among: ${toFlowYaml(services.map(({ kind }) => kind))}`;
   const nodes = clientNodesOf(client);
-  const served = client.usesSingleReplica ? 1 : sizeOf({ services: client.to });
+  const clientNodeCount = client.usesSingleReplica ? 1 : sizeOf({ services: client.to });
   const size = sizeOf({ services: targets });
   const crashed =
-    served === 1
+    clientNodeCount === 1
       ? `target: ${toFlowYaml(nodes[0])}`
-      : `target: ${client.hasLeader ? 'leader' : 'one'}${among(client.to)}`;
+      : `target: ${client.hasLeader ? 'leader' : 'one'}${amongField(client.to)}`;
   return [
-    `  - { fault: partition, shape: ${size > 1 ? 'one' : 'clients'}${among(targets)}, after: 2s, every: 10s, for: 2s }`,
-    `  - { fault: pause, target: one${among(targets)}, after: 5s, every: 10s, for: 1s }`,
+    `  - { fault: partition, shape: ${size > 1 ? 'one' : 'clients'}${amongField(targets)}, after: 2s, every: 10s, for: 2s }`,
+    `  - { fault: pause, target: one${amongField(targets)}, after: 5s, every: 10s, for: 1s }`,
     `  - { fault: crash, ${crashed}, after: 7s, every: 10s, for: 500ms }`,
-    ...(size > served
-      ? [`  - { fault: crash, target: one${among(targets)}, after: 10s, every: 10s, for: 500ms }`]
+    ...(size > clientNodeCount
+      ? [`  - { fault: crash, target: one${amongField(targets)}, after: 10s, every: 10s, for: 500ms }`]
       : []),
     `  # - { fault: power-loss, ${crashed}, every: 10s, for: 500ms } # also loses unsynced data in volumes`,
   ];

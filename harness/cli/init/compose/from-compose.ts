@@ -50,7 +50,7 @@ function write(plan: string, options: ComposeOptions): void {
   const files = filesOf(options.from);
   const { project, notes } = activeProject(files, options);
   const design = designOf(project.services, selected);
-  const services = [...design.targets, ...design.others, ...design.jobs].map(({ name }) => name);
+  const services = [...design.targets, ...design.otherServices, ...design.jobs].map(({ name }) => name);
   // Read the files as the plan will, for the notes on the services that remain.
   const remaining = readProject({ compose: files, services });
   const needsModule = design.client.name === undefined && design.client.client?.['sql'] === undefined;
@@ -96,20 +96,20 @@ function activeProject(
   files: readonly string[],
   { service: services = [], profile: profiles = [] }: ComposeOptions,
 ): { readonly project: Project; readonly notes: readonly string[] } {
-  const known = profilesOf(files);
-  const unknown = profiles.find((name) => name !== '*' && !known.includes(name));
+  const availableProfiles = profilesOf(files);
+  const unknown = profiles.find((name) => name !== '*' && !availableProfiles.includes(name));
   if (unknown !== undefined)
     throw new SetupError(
-      `there is no profile ${unknown}; the compose file has ${known.join(', ') || 'none'}`,
+      `there is no profile ${unknown}; the compose file has ${availableProfiles.join(', ') || 'none'}`,
     );
   let project = readUnvalidatedProject(files, { services, profiles });
-  if (project.services.length === 0 && known.length === 1)
-    project = readUnvalidatedProject(files, { profiles: known });
+  if (project.services.length === 0 && availableProfiles.length === 1)
+    project = readUnvalidatedProject(files, { profiles: availableProfiles });
   if (project.services.length === 0)
     throw new SetupError(
-      `the compose file has no active service${known.length > 0 ? `; choose with --profile (${known.join(', ')}) or --service` : ''}`,
+      `the compose file has no active service${availableProfiles.length > 0 ? `; choose with --profile (${availableProfiles.join(', ')}) or --service` : ''}`,
     );
-  const inactive = known.filter(
+  const inactive = availableProfiles.filter(
     (name) => !project.services.some(({ model }) => model.profiles.includes(name)),
   );
   const isChosen = services.length + profiles.length > 0;

@@ -27,7 +27,7 @@ export interface ServiceRole {
   readonly role: 'server' | 'proxy' | 'job' | 'helper' | 'observer' | 'client';
   readonly product?: ProductName;
   /** What identified the product, such as "image". */
-  readonly sign?: string;
+  readonly productEvidence?: string;
   /** Whether only the service's name suggests its role. */
   readonly isGuess?: boolean;
 }
@@ -41,7 +41,7 @@ export function roleOfService(service: Service): ServiceRole {
     const isProxy = commands.some((command) => /^etcd (grpc-proxy|gateway)/.test(command));
     return isProxy
       ? { service, role: 'proxy' }
-      : { service, role: 'server', product: byCommand, sign: 'command' };
+      : { service, role: 'server', product: byCommand, productEvidence: 'command' };
   }
   if (images.some((image) => MONITORING_NAME.test(image))) return { service, role: 'observer' };
   const work = commands.filter((command) => !GENERIC_COMMAND_PATTERN.test(command));
@@ -65,16 +65,18 @@ export function roleOfService(service: Service): ServiceRole {
     commands.every((command) => command.startsWith('-'));
   if (JOB_NAME.test(service.name) && isSilent && mayExit && !isMember)
     return { service, role: isIdle ? 'helper' : 'job', isGuess: true };
-  if (byImage !== undefined) return { service, role: 'server', product: byImage, sign: 'image' };
+  if (byImage !== undefined) return { service, role: 'server', product: byImage, productEvidence: 'image' };
   const byVariable = productMatching('variable', Object.keys(service.model.environment));
-  if (byVariable !== undefined) return { service, role: 'server', product: byVariable, sign: 'variables' };
+  if (byVariable !== undefined)
+    return { service, role: 'server', product: byVariable, productEvidence: 'variables' };
   if (MONITORING_NAME.test(service.name)) return { service, role: 'observer', isGuess: true };
   if ([service.name, ...images].some((name) => CLIENT_NAME.test(name)))
     return { service, role: 'client', isGuess: true };
   const byHealth = productMatching('health', [service.model.healthcheck?.test?.join(' ') ?? '']);
-  if (byHealth !== undefined) return { service, role: 'server', product: byHealth, sign: 'health check' };
+  if (byHealth !== undefined)
+    return { service, role: 'server', product: byHealth, productEvidence: 'health check' };
   const byName = productMatching('image', [service.name.toLowerCase().replace(MEMBER_SUFFIX, '')]);
-  if (byName !== undefined) return { service, role: 'server', product: byName, sign: 'name' };
+  if (byName !== undefined) return { service, role: 'server', product: byName, productEvidence: 'name' };
   return { service, role: PROXY_IMAGE.test(service.name) ? 'proxy' : 'server' };
 }
 

@@ -22,9 +22,9 @@ export function summaryOf(design: Design, { plan, module, files, notes }: Writte
     files,
     system: design.title,
     targets: names(design.targets),
-    others: names(design.others),
+    others: names(design.otherServices),
     jobs: names(design.jobs),
-    omitted: design.omitted.map(({ service, reason }) => ({ service: service.name, reason })),
+    omitted: design.omittedServices.map(({ service, reason }) => ({ service: service.name, reason })),
     client: { type: client.name ?? (module === undefined ? 'sql' : 'module'), to: clientNodesOf(client) },
     guesses: design.guesses,
     edits: [
@@ -38,8 +38,8 @@ export function summaryOf(design: Design, { plan, module, files, notes }: Writte
   };
 }
 
-export function summaryLines(design: Design, written: WrittenFiles): readonly string[] {
-  const { created, files, omitted, guesses, edits, notes } = summaryOf(design, written);
+export function summaryLines(design: Design, writtenFiles: WrittenFiles): readonly string[] {
+  const { created, files, omitted, guesses, edits, notes } = summaryOf(design, writtenFiles);
   const counted = (services: readonly Service[]): string =>
     services
       .map(({ kind, replicas }) => (replicas === 1 ? kind : `${kind} (${replicas} replicas)`))
@@ -50,13 +50,13 @@ export function summaryLines(design: Design, written: WrittenFiles): readonly st
     ['files', files.length > 1 ? files.join(', ') : ''],
     [
       'system',
-      `${design.title}${design.signs.length > 0 ? `, recognized by its ${design.signs.join(' and ')}` : ''}`,
+      `${design.title}${design.productEvidence.length > 0 ? `, recognized by its ${design.productEvidence.join(' and ')}` : ''}`,
     ],
     ['faults', counted(design.targets)],
-    ['client', clientLine(design, written.module)],
+    ['client', clientLine(design, writtenFiles.module)],
     ['login', [user && `user ${user}`, password && `password from ${password}`].filter(Boolean).join(', ')],
     ['jobs', counted(design.jobs)],
-    ['also runs', counted(design.others)],
+    ['also runs', counted(design.otherServices)],
     ...reasons.map((reason) => {
       const names = omitted.filter((one) => one.reason === reason).map(({ service }) => service);
       return ['left out', `${names.join(', ')} (${reason})`] as const;
@@ -72,15 +72,15 @@ export function summaryLines(design: Design, written: WrittenFiles): readonly st
     ...section('Before the first run:', edits),
     '',
     guesses.length + edits.length > 0 ? 'Then:' : 'Next:',
-    `  faultline run ${shellWord(written.plan)}`,
+    `  faultline run ${shellWord(writtenFiles.plan)}`,
   ].map((line) => /^ */.exec(line)![0] + printableLine(line.trimStart()));
 }
 
 function clientLine({ client: choice }: Design, module: string | undefined): string {
   const { sql, port } = (choice.client ?? {}) as { readonly sql?: string; readonly port?: number | object };
-  const what =
+  const description =
     module ?? (choice.name ? `the built-in client of ${choice.name}` : `the SQL client for ${sql}`);
   const ports =
     typeof port === 'object' ? `, ports ${Object.values(port).join(', ')}` : port ? `, port ${port}` : '';
-  return `${what}, to ${clientNodesOf(choice).join(', ')}${ports}`;
+  return `${description}, to ${clientNodesOf(choice).join(', ')}${ports}`;
 }

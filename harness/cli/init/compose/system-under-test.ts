@@ -6,7 +6,7 @@ import { portsOf, usesService, type ServiceRole } from './roles.ts';
 /** The services that run one product or, if the product is unknown, one image. */
 export interface ServiceGroup {
   readonly product: ProductName | undefined;
-  readonly signs: readonly string[];
+  readonly productEvidence: readonly string[];
   readonly services: readonly Service[];
 }
 
@@ -92,7 +92,7 @@ function groupsOf(parts: readonly ServiceRole[]): readonly ServiceGroup[] {
     const members = parts.filter((_, index) => keys[index] === key);
     return {
       product: members.find(({ product }) => product !== undefined)?.product,
-      signs: [...new Set(members.flatMap(({ sign }) => sign ?? []))],
+      productEvidence: [...new Set(members.flatMap(({ productEvidence }) => productEvidence ?? []))],
       services: members.map(({ service }) => service),
     };
   });

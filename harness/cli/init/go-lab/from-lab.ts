@@ -47,17 +47,17 @@ export async function initFromLab(path: string, from: string): Promise<ExitCode>
   }
 
   const errors = await writeUntilItBuilds(folder, layout, plan);
-  const shown = shellWord(relative(process.cwd(), folder) || '.');
+  const displayPath = shellWord(relative(process.cwd(), folder) || '.');
   const source = relative(process.cwd(), join(layout.root, layout.service));
   const service = layout.service.startsWith('raft') ? ', with a minimal key-value service on top' : '';
-  stdout.line(`${earlier === undefined ? 'created' : 'updated'} ${shown} from ${source}${service}`);
+  stdout.line(`${earlier === undefined ? 'created' : 'updated'} ${displayPath} from ${source}${service}`);
   if (errors !== undefined) {
     stderr.block(`faultline: ${basename(folder)} does not build:\n${errors}`);
     return EXIT.usage;
   }
   stdout.lines([
     '',
-    `  cd ${shown} && go build -o server .`,
+    `  cd ${displayPath} && go build -o server .`,
     "  faultline run plan.yaml           # runs each server as a process, under the course's faults",
     '  faultline explore plan.yaml       # tries many variations and shrinks the first failure',
     '',
@@ -78,12 +78,12 @@ async function writeUntilItBuilds(folder: string, layout: Layout, plan: string):
     const args = ['build', '-mod=mod', '-buildvcs=false', '-gcflags=-e', '-o', devNull, '.'];
     const build = await execa('go', args, { cwd: folder, env: { GOWORK: 'off' }, reject: false });
     if (!build.failed || build.code === 'ENOENT') return undefined;
-    const known = needed.size;
+    const previousSize = needed.size;
     for (const [, file = '', qualifier, name] of build.stderr.matchAll(
       /^(.+?):\d+:\d+: undefined: (\w+\.)?(\w+)/gm,
     ))
       needed.add(`${qualifier === undefined ? posix.dirname(file.replaceAll('\\', '/')) : '*'} ${name}`);
-    if (needed.size === known) return build.stderr;
+    if (needed.size === previousSize) return build.stderr;
   }
 }
 

@@ -43,11 +43,11 @@ export function mapImports(source: string, replace: (path: string) => string): s
  */
 export function extractDeclarations(source: string, names: ReadonlySet<string>): string | undefined {
   const [header = '', ...declarations] = withoutComments(source).split(/^(?=(?:func|type|var|const)\b)/m);
-  const kept = declarations.filter((declaration) =>
+  const keptDeclarations = declarations.filter((declaration) =>
     declaredNames(declaration).some((name) => names.has(name)),
   );
-  if (kept.length === 0) return undefined;
-  const body = kept.map((declaration) => declaration.trim()).join('\n\n');
+  if (keptDeclarations.length === 0) return undefined;
+  const body = keptDeclarations.map((declaration) => declaration.trim()).join('\n\n');
   const imports = importsOf(source).filter(({ name }) => new RegExp(`(?<![\\w.])${name}\\.`).test(body));
   const lines = [/^package \w+/m.exec(header)?.[0], ...imports.map(({ text }) => `import ${text}`), body];
   return `${lines.join('\n\n')}\n`;

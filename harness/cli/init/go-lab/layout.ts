@@ -72,15 +72,15 @@ export function isTestHelper({ source }: GoFile): boolean {
 function labRoot(path: string): string {
   const isRoot = (folder: string): boolean =>
     existsSync(join(folder, 'labrpc')) && !existsSync(join(folder, MANIFEST_FILE));
-  const below = (folder: string, depth: number): string[] => {
+  const findBelow = (folder: string, depth: number): string[] => {
     if (isRoot(folder)) return [folder];
     if (depth === 0) return [];
     return readdirSync(folder, { withFileTypes: true })
       .filter((entry) => entry.isDirectory() && !/^(\.|node_modules$|pkg$)/.test(entry.name))
-      .flatMap((entry) => below(join(folder, entry.name), depth - 1));
+      .flatMap((entry) => findBelow(join(folder, entry.name), depth - 1));
   };
-  const above = ancestorFolders(resolve(path)).slice(0, 3).find(isRoot);
-  const [first, ...others] = above === undefined ? below(path, SEARCH_DEPTH) : [above];
+  const ancestorRoot = ancestorFolders(resolve(path)).slice(0, 3).find(isRoot);
+  const [first, ...others] = ancestorRoot === undefined ? findBelow(path, SEARCH_DEPTH) : [ancestorRoot];
   if (first === undefined) throw new LabError(`${path} does not contain the labs: found no labrpc directory`);
   if (others.length > 0)
     throw new LabError(
@@ -91,9 +91,9 @@ function labRoot(path: string): string {
 
 /** Returns the service whose directory contains `folder`, or for the labs' root, the first implemented service. */
 function serviceOf(root: string, folder: string): LabService {
-  const [asked = ''] = relative(root, folder).split(sep);
+  const [topFolder = ''] = relative(root, folder).split(sep);
   const candidates =
-    asked === '' || asked === '..' ? LAB_SERVICES : LAB_SERVICES.filter((name) => name === asked);
+    topFolder === '' || topFolder === '..' ? LAB_SERVICES : LAB_SERVICES.filter((name) => name === topFolder);
   if (candidates.length === 0) {
     throw new LabError(
       `only Raft and the key-value labs run as separate servers; use "faultline go-test" for ${basename(folder)}`,

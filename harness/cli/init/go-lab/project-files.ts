@@ -55,9 +55,9 @@ export function projectFiles(layout: Layout, needed: ReadonlySet<string>): Map<s
         layout.moduleRoot === undefined ? withModuleImports(file.source, path, layout) : file.source;
       // Always use the lab's own persister, because its methods differ between years and students add to them.
       const isKept = file.name === 'persister.go' || (supplied.length === 0 && !isTestHelper(file));
-      const kept = isKept ? source : extractDeclarations(source, names);
-      if (kept !== undefined)
-        add(`${path}/${isKept ? file.name : file.name.replace(/\.go$/, '_helpers.go')}`, kept);
+      const keptSource = isKept ? source : extractDeclarations(source, names);
+      if (keptSource !== undefined)
+        add(`${path}/${isKept ? file.name : file.name.replace(/\.go$/, '_helpers.go')}`, keptSource);
     }
   }
 

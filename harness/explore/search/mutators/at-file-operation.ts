@@ -27,7 +27,7 @@ interface SequenceTarget {
   parents: readonly Parent[];
   /** The number of runs that showed the sequence. */
   runs: number;
-  tries: number;
+  attemptCount: number;
   isOpen: boolean;
 }
 
@@ -75,11 +75,12 @@ export class FileOperationMutator implements Mutator {
       onChosen: () => {
         this.#chosenCount++;
         this.#seedsByPair.set(lastOperationPair(target), seedsAt(target) + 1);
-        Object.assign(target, { isOpen: false, tries: target.tries + 1 });
+        Object.assign(target, { isOpen: false, attemptCount: target.attemptCount + 1 });
       },
       onOutcome: ({ observed }) => {
         // Retry only in real time: a deterministic run would miss the sequence again.
-        if (observed?.wasMomentHit === false) target.isOpen = !isRepeatable && target.tries < MAX_TRIES;
+        if (observed?.wasMomentHit === false)
+          target.isOpen = !isRepeatable && target.attemptCount < MAX_TRIES;
       },
     };
   }
@@ -94,14 +95,14 @@ export class FileOperationMutator implements Mutator {
     const cluster = hasSingleNode(parent) ? 'single' : 'replicated';
     for (const sequence of observed.sequences) {
       const key = [cluster, ...sequence].join('\n');
-      const known = this.#targets.get(key);
-      if (known !== undefined) {
-        known.runs++;
+      const existing = this.#targets.get(key);
+      if (existing !== undefined) {
+        existing.runs++;
         // A run that already has such a power loss may end the node before the sequence, so it is the last choice.
-        known.parents = observed.wasMomentHit ? [seed, ...known.parents] : [...known.parents, seed];
-        known.parents = known.parents.slice(-MAX_PARENTS);
+        existing.parents = observed.wasMomentHit ? [seed, ...existing.parents] : [...existing.parents, seed];
+        existing.parents = existing.parents.slice(-MAX_PARENTS);
       } else if (this.#targets.size < MAX_TARGETS)
-        this.#targets.set(key, { sequence, parents: [seed], runs: 1, tries: 0, isOpen: true });
+        this.#targets.set(key, { sequence, parents: [seed], runs: 1, attemptCount: 0, isOpen: true });
     }
   }
 }

@@ -21,7 +21,7 @@ interface FunctionTarget {
   readonly name: string;
   /** The number of seeds that entered the function, up to `MAX_SEEDS_PER_FUNCTION`. */
   seeds: number;
-  tries: number;
+  attemptCount: number;
   /** The latest run that first entered it while faults were possible. */
   parent?: Candidate;
   /** The history time at which `parent` first entered the function, in ms. */
@@ -48,8 +48,8 @@ export class FunctionTriggerMutator implements Mutator {
       ({ parent, seeds }) => parent !== undefined && seeds <= limit && hasRoom(parent),
     );
     if (rare.length === 0) return undefined;
-    const draw = (among: readonly FunctionTarget[]): FunctionTarget =>
-      pickWeighted(among, ({ seeds, tries }) => (seeds + 3 * tries) ** -2, random);
+    const draw = (functionTargets: readonly FunctionTarget[]): FunctionTarget =>
+      pickWeighted(functionTargets, ({ seeds, attemptCount }) => (seeds + 3 * attemptCount) ** -2, random);
     const first = draw(rare);
     const parent = first.parent!;
     const families = familiesOf(parent.space);
@@ -66,8 +66,14 @@ export class FunctionTriggerMutator implements Mutator {
     );
     const candidate = withFaults(parent, faults, seed);
     // No system call separates the functions of one step, so a restart at any of them leaves the same files.
-    const tried = isHold ? targets : siblings.filter(({ time }) => time === first.time);
-    return candidate && { candidate, parent, onChosen: () => tried.forEach((target) => target.tries++) };
+    const triedTargets = isHold ? targets : siblings.filter(({ time }) => time === first.time);
+    return (
+      candidate && {
+        candidate,
+        parent,
+        onChosen: () => triedTargets.forEach((target) => target.attemptCount++),
+      }
+    );
   }
 
   learn({ code }: JudgedSeed, seed: Omit<ParentSeed, 'feature'> | undefined): void {
@@ -77,7 +83,7 @@ export class FunctionTriggerMutator implements Mutator {
       seed?.isRepeatable === true && canAddFaults(seed.candidate, HOLDS_PER_RUN) ? seed : undefined;
     for (const { name, isOwn, time } of code.flatMap(({ functions }) => functions)) {
       if (name === undefined || !isOwn) continue;
-      const target = this.#targets.get(name) ?? { name, seeds: 0, tries: 0 };
+      const target = this.#targets.get(name) ?? { name, seeds: 0, attemptCount: 0 };
       this.#targets.set(name, target);
       // Whether a run still reports a common function depends on the order in which runs finish.
       if (target.seeds === MAX_SEEDS_PER_FUNCTION) continue;

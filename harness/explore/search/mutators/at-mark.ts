@@ -16,7 +16,7 @@ export class MarkTriggerMutator implements Mutator {
   readonly name = 'at-mark';
   readonly weight = 4;
   /** The latest parent of each mark of a program, and how many faults were aimed at the mark. */
-  readonly #printedMarks = new Map<string, MarkTarget & { tries: number }>();
+  readonly #printedMarks = new Map<string, MarkTarget & { attemptCount: number }>();
 
   propose(request: Request): Proposal | undefined {
     const { seed, source, random } = request;
@@ -35,7 +35,7 @@ export class MarkTriggerMutator implements Mutator {
       return { ...child, nemesis: [...others.slice(0, MAX_LANES - 1), ...lane] };
     });
     const printed = this.#printedMarks.get(mark);
-    return { candidate: withTracing(candidate), parent, onChosen: () => printed && printed.tries++ };
+    return { candidate: withTracing(candidate), parent, onChosen: () => printed && printed.attemptCount++ };
   }
 
   learn({ marks }: JudgedSeed, parent: Omit<ParentSeed, 'feature'> | undefined): void {
@@ -45,14 +45,16 @@ export class MarkTriggerMutator implements Mutator {
       this.#printedMarks.set(mark, {
         mark,
         parent: parent.candidate,
-        tries: this.#printedMarks.get(mark)?.tries ?? 0,
+        attemptCount: this.#printedMarks.get(mark)?.attemptCount ?? 0,
       });
   }
 
   /** A program has few marks, so its common ones get faults too. */
   #printedMark({ hasRoom, random }: Request): MarkTarget | undefined {
     const all = [...this.#printedMarks.values()].filter(({ parent }) => hasRoom(parent));
-    return all.length === 0 ? undefined : pickWeighted(all, ({ tries }) => (1 + tries) ** -2, random);
+    return all.length === 0
+      ? undefined
+      : pickWeighted(all, ({ attemptCount }) => (1 + attemptCount) ** -2, random);
   }
 }
 

@@ -30,7 +30,9 @@ export class FreshMutator implements Mutator {
 
   /** Most bugs need only the right variant, so each variant gets a seed before any seed gets a child. */
   isUrgent(request: Request): boolean {
-    return this.#space.isProgram && this.#variants.unused(this.#leastUsedDraws(request)[0]!.variants) > 0;
+    return (
+      this.#space.isProgram && this.#variants.countUnused(this.#leastUsedDraws(request)[0]!.variants) > 0
+    );
   }
 
   /** A program has too few seeds for chance to cover its settings, so it gets the draw with the most untried ones. */
@@ -56,8 +58,8 @@ export class FreshMutator implements Mutator {
 
   /** Returns draws whose variants have had the fewest seeds. */
   #leastUsedDraws(request: Request): readonly CandidateDraw[] {
-    const known = this.#drawsByRequest.get(request);
-    if (known !== undefined) return known;
+    const cached = this.#drawsByRequest.get(request);
+    if (cached !== undefined) return cached;
     const { variantsFor } = this.#space;
     const draws = Array.from(
       { length: variantsFor === undefined ? CANDIDATE_DRAWS : VARIANT_DRAWS },

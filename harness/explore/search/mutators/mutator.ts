@@ -49,19 +49,19 @@ export function canAddFaults({ plan, variation }: Candidate, count: number): boo
  */
 export function withFaults(
   parent: Candidate,
-  added: readonly NemesisEntry[],
+  addedEntries: readonly NemesisEntry[],
   seed: number,
 ): Candidate | undefined {
   const { space, variation, plan: before } = parent;
-  if (!canAddFaults(parent, added.length)) return undefined;
+  if (!canAddFaults(parent, addedEntries.length)) return undefined;
   const plan = {
     ...repetitionOf(before, seed),
-    nemesis: [...before.nemesis, ...added],
+    nemesis: [...before.nemesis, ...addedEntries],
     // A further fault may interrupt or prevent one that the plan injects only once.
     require: { ...before.require, faults: 'some' as const },
   };
   if (space.whyInvalid?.(plan) !== undefined) return undefined;
-  return { space, variation: { ...variation, nemesis: [...variation.nemesis, ...added] }, plan };
+  return { space, variation: { ...variation, nemesis: [...variation.nemesis, ...addedEntries] }, plan };
 }
 
 /** Returns the types of fault that the system is meant to survive. */

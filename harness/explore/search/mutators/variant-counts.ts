@@ -17,7 +17,7 @@ export class VariantCounts {
   }
 
   /** Returns how many of the choices have had no seed. */
-  unused(variants: VariantChoices): number {
+  countUnused(variants: VariantChoices): number {
     return variants.filter((variant) => !this.#usedVariants.has(variant)).length;
   }
 
@@ -27,7 +27,7 @@ export class VariantCounts {
    */
   leastUsed<T extends { readonly variants: VariantChoices }>(items: readonly T[]): readonly T[] {
     const ranks = items.map(({ variants }) => [
-      -this.unused(variants),
+      -this.countUnused(variants),
       ...prefixesOf(variants).map((prefix) => this.#seeds.get(prefix) ?? 0),
     ]);
     const best = ranks.reduce((a, b) => (compare(b, a) < 0 ? b : a));

@@ -80,7 +80,7 @@ export class Site {
   }
 
   /** Returns the contents of all files of the latest run. */
-  recorded(): string {
+  readRunFiles(): string {
     const files = readdirSync(join(this.folder, 'out/latest/'), { recursive: true, withFileTypes: true });
     return files
       .flatMap((file) => (file.isFile() ? readFileSync(join(file.parentPath, file.name), 'utf8') : []))

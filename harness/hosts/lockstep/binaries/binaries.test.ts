@@ -72,7 +72,7 @@ test.each([
 test('a function name pattern matches a symbol with any number of complete leading qualifiers', () => {
   const matching = ['Save', 'WAL.Save', '(*WAL).Save', 'wal.*', 'etcd/wal.WAL.Save', 'WAL::Save'];
   const patterns = [...matching, 'ave', 'AL.Save', 'WAL', 'snap.*'];
-  expect(patterns.filter((each) => functionMatcher(each)('go.etcd.io/etcd/wal.(*WAL).Save'))).toEqual(
+  expect(patterns.filter((pattern) => functionMatcher(pattern)('go.etcd.io/etcd/wal.(*WAL).Save'))).toEqual(
     matching,
   );
 });
@@ -195,9 +195,10 @@ describe.runIf(canCompile && isInstalled('objdump'))(
       'the instruction decoder finds the same instructions as objdump in %s',
       async ([kind, pathOf], { skip }) => {
         const path = pathOf() || skip('go is not on the PATH');
-        const { functions, refused, instructions, evex, differences } = await compareWithObjdump(path);
+        const { functions, refusedFunctionCount, instructions, evex, differences } =
+          await compareWithObjdump(path);
         expect(differences).toEqual([]);
-        expect(refused).toBeLessThan(functions / 100);
+        expect(refusedFunctionCount).toBeLessThan(functions / 100);
         expect(kind === 'AVX-512' ? evex : instructions / 100).toBeGreaterThan(1000);
       },
     );

@@ -78,7 +78,7 @@ export class BinaryCache {
 
 /** Returns the functions of the binary at `path`, by address. */
 export function readFunctions(path: string): readonly FunctionRange[] {
-  return ElfFile.read(path, (file) => listFunctions(file, GoTable.of(file))) ?? [];
+  return ElfFile.read(path, (file) => listFunctions(file, GoTable.fromElf(file))) ?? [];
 }
 
 export function idOf(file: ElfFile): string {

@@ -64,7 +64,7 @@ export function createCallerUnwinder(file: ElfFile): (address: number, stack: St
 function ruleAt({ start, rules, hasAugmentation }: Frame, address: number): CfaRule | undefined {
   const cursor = new Cursor(rules);
   if (hasAugmentation) cursor.at = cursor.varint() + cursor.at;
-  const remembered: CfaRule[] = [];
+  const rememberedRules: CfaRule[] = [];
   let rule: CfaRule | undefined = { register: RSP, offset: WORD_BYTES };
   for (let at = start; at <= address && cursor.at < rules.length && rule !== undefined;) {
     const byte = cursor.byte();
@@ -78,8 +78,8 @@ function ruleAt({ start, rules, hasAugmentation }: Frame, address: number): CfaR
       rule = { ...rule, register: cursor.varint(), offset: cursor.varint() };
     else if (op === CFA_OPCODES.defineRegister) rule = { ...rule, register: cursor.varint() };
     else if (op === CFA_OPCODES.defineOffset) rule = { ...rule, offset: cursor.varint() };
-    else if (op === CFA_OPCODES.remember) remembered.push(rule);
-    else if (op === CFA_OPCODES.recall) rule = remembered.pop();
+    else if (op === CFA_OPCODES.remember) rememberedRules.push(rule);
+    else if (op === CFA_OPCODES.recall) rule = rememberedRules.pop();
     else if (op === CFA_OPCODES.argumentsSize) cursor.varint();
     else if (op !== CFA_OPCODES.nop) return undefined;
   }

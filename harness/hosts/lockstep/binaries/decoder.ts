@@ -30,7 +30,7 @@ const FORMS_BY_OPCODE_MAP: Readonly<Record<number, string>> = {
   10: 'D',
 };
 const FIXED_SIZES: Readonly<Record<string, number>> = { b: 1, B: 1, w: 2, e: 3, d: 4, D: 4 };
-const MAX_LENGTH = 15;
+const MAX_INSTRUCTION_BYTES = 15;
 const [REX_B, REX_W] = [1, 8];
 
 /** Values of `Decoder.base`. Other registers have their usual numbers. */
@@ -61,8 +61,8 @@ export class Decoder {
 
   /** Returns false if the bytes at `start` are not an instruction that ends within `code`. */
   decode(code: Buffer, start: number): boolean {
-    if (start + MAX_LENGTH * 2 <= code.length) return this.#decode(code, start);
-    const padded = Buffer.concat([code.subarray(start)], MAX_LENGTH * 2);
+    if (start + MAX_INSTRUCTION_BYTES * 2 <= code.length) return this.#decode(code, start);
+    const padded = Buffer.concat([code.subarray(start)], MAX_INSTRUCTION_BYTES * 2);
     return this.#decode(padded, 0) && start + this.length <= code.length;
   }
 
@@ -74,7 +74,7 @@ export class Decoder {
     let hasRepne = false;
     this.hasLock = this.isThreadLocal = false;
     for (; ONE_BYTE_FORMS[code[at]!] === 'p'; at++) {
-      if (at - start === MAX_LENGTH) return false;
+      if (at - start === MAX_INSTRUCTION_BYTES) return false;
       const prefix = code[at]!;
       rex = prefix >> 4 === 4 ? prefix : 0;
       if (prefix === 0x66) isShort = true;
@@ -118,7 +118,7 @@ export class Decoder {
     else if (this.opcode === 0x178 && !this.isVector) size = isShort || hasRepne ? 2 : 0; // extrq and insertq
     else size = form === 'm' ? 0 : (FIXED_SIZES[form] ?? 0);
     this.length = at + size - start;
-    if (this.length > MAX_LENGTH) return false;
+    if (this.length > MAX_INSTRUCTION_BYTES) return false;
     this.immediate = size === 1 ? code.readInt8(at) : size === 4 ? code.readInt32LE(at) : 0;
     return true;
   }

@@ -6,8 +6,8 @@ import type { GoFunction, GoTable } from './go-table.ts';
 export const isGoFunction = (func: FunctionRange): func is GoFunction => 'record' in func;
 
 /** Returns the functions by address. Leaves out those that overlap, because their true start is uncertain. */
-export function listFunctions(file: ElfFile, go: GoTable | undefined): FunctionRange[] {
-  const goFunctions = go?.functions ?? [];
+export function listFunctions(file: ElfFile, goTable: GoTable | undefined): FunctionRange[] {
+  const goFunctions = goTable?.functions ?? [];
   const symbols = file.symbols();
   const names = new Map(symbols.toReversed().map(({ start, name }) => [start, name]));
   // A symbol can cover several frames, as in code that is written in assembly. The frames are then the functions.

@@ -27,8 +27,8 @@ export type GoOrigin = 'own' | 'standard' | 'runtime';
 
 /** Returns `net/http` for `net/http.(*Server).Serve`, and '' for an assembly routine without a package. */
 export function packageOf(name: string): string {
-  const plain = name.replace(/[[(:].*/, '.');
-  return plain.slice(0, Math.max(0, plain.indexOf('.', plain.lastIndexOf('/') + 1)));
+  const baseName = name.replace(/[[(:].*/, '.');
+  return baseName.slice(0, Math.max(0, baseName.indexOf('.', baseName.lastIndexOf('/') + 1)));
 }
 
 /** Returns a classifier for the functions of one binary. A standard package counts as own code in its own tests. */

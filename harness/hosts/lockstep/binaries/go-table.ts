@@ -46,9 +46,10 @@ export class GoTable {
   readonly #partOffsets: Readonly<Record<'names' | 'units' | 'files' | 'values' | 'functions', number>>;
 
   /** Returns undefined if the file contains no Go code. */
-  static of(file: ElfFile): GoTable | undefined {
-    const own = file.section('.gopclntab') ?? file.section('.data.rel.ro.gopclntab');
-    if (own !== undefined) return isHeader(file.bytesOf(own), 0) ? new GoTable(file, own.start) : undefined;
+  static fromElf(file: ElfFile): GoTable | undefined {
+    const tableSection = file.section('.gopclntab') ?? file.section('.data.rel.ro.gopclntab');
+    if (tableSection !== undefined)
+      return isHeader(file.bytesOf(tableSection), 0) ? new GoTable(file, tableSection.start) : undefined;
     // An external linker merges the table of a position-independent binary into another section.
     const merged = file.section('.go.buildinfo') && file.section('.data.rel.ro');
     if (merged === undefined) return undefined;

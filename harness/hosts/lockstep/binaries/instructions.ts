@@ -45,7 +45,7 @@ export function instructionsOf(file: ElfFile, func: Range): Instruction[] | unde
     if (!decoder.decode(code, address - func.start)) return undefined;
     instructions.push(instructionOf(decoder, address, file.hasFixedLoadAddress));
   }
-  return address === func.end && markReached(instructions, func) ? instructions : undefined;
+  return address === func.end && markReachableInstructions(instructions, func) ? instructions : undefined;
 }
 
 function instructionOf(decoder: Decoder, address: number, isFixed: boolean): Instruction {
@@ -81,7 +81,7 @@ function controlFlowOf({ opcode, extension, isVector }: Decoder): ControlFlow {
  * Follows the branches from the entry. What they do not reach may be data, but also padding or an exception handler.
  * Returns false if the instructions cannot be trusted.
  */
-function markReached(instructions: readonly Instruction[], { start, end }: Range): boolean {
+function markReachableInstructions(instructions: readonly Instruction[], { start, end }: Range): boolean {
   const pending = [0];
   let hasJumpTable = false;
   for (let from = pending.pop(); from !== undefined; from = pending.pop()) {

@@ -28,8 +28,8 @@ export function locate(
 ): Location[] {
   const locations = ElfFile.read(path, (file) => {
     if (idOf(file) !== id) return undefined;
-    const go = GoTable.of(file);
-    const functions = listFunctions(file, go);
+    const goTable = GoTable.fromElf(file);
+    const functions = listFunctions(file, goTable);
     const owners = addresses.map((address) => functions[indexAt(functions, address)]);
     const callersOf = stacks.length === 0 ? undefined : createCallerUnwinder(file);
     const native = addresses.map((address, index): readonly number[] => {
@@ -42,10 +42,10 @@ export function locate(
     return addresses.map((address, index): Location => {
       const func = owners[index];
       // Of the functions that were inlined into each other, the innermost of the program's own tells the most.
-      if (go !== undefined && func !== undefined && isGoFunction(func)) {
-        const positions = go.positionsAt(func, address);
-        const own = positions.find((position) => !isStandard(packageOf(position.function)));
-        return own ?? positions.at(-1) ?? { function: func.name };
+      if (goTable !== undefined && func !== undefined && isGoFunction(func)) {
+        const positions = goTable.positionsAt(func, address);
+        const userPosition = positions.find((position) => !isStandard(packageOf(position.function)));
+        return userPosition ?? positions.at(-1) ?? { function: func.name };
       }
       const positions = positionsAt(address);
       const chain = positions.length === 0 ? [] : native[index]!.flatMap(positionsAt);

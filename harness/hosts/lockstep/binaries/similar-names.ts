@@ -15,20 +15,20 @@ export function noFunctionText(name: string, symbols: Iterable<string>): string 
 }
 
 export function similarNames(name: string, symbols: Iterable<string>): string[] {
-  const wanted = normalizeName(name).split(/[./]/);
+  const nameParts = normalizeName(name).split(/[./]/);
   const names = [...symbols].map((symbol) => shortName(plainName(symbol)));
   const suggestions = new Set<string>();
   // First compare as many qualifiers as the name has, and then none, in case the qualifiers are wrong.
-  for (const length of new Set([wanted.length, 1])) {
+  for (const length of new Set([nameParts.length, 1])) {
     const byEnding = new Map<string, string[]>();
-    for (const each of names) {
-      const ending = normalizeName(each).split('.').slice(-length).join('.');
-      byEnding.set(ending, [...(byEnding.get(ending) ?? []).slice(0, MAX_SUGGESTIONS), each]);
+    for (const candidateName of names) {
+      const ending = normalizeName(candidateName).split('.').slice(-length).join('.');
+      byEnding.set(ending, [...(byEnding.get(ending) ?? []).slice(0, MAX_SUGGESTIONS), candidateName]);
     }
     while (suggestions.size < MAX_SUGGESTIONS) {
-      const found = nearest(wanted.slice(-length).join('.'), [...byEnding.keys()]);
+      const found = nearest(nameParts.slice(-length).join('.'), [...byEnding.keys()]);
       if (found === undefined) break;
-      for (const each of byEnding.get(found)!) suggestions.add(each);
+      for (const candidateName of byEnding.get(found)!) suggestions.add(candidateName);
       byEnding.delete(found);
     }
     if (suggestions.size > 0) break;

@@ -41,9 +41,9 @@ const FRAME_POINTER_SETUP = /^(?:f30f1efa)?554889e5/;
 const MAX_ADDRESS = 2 ** 32;
 
 export function findSites(file: ElfFile): Sites {
-  const go = GoTable.of(file);
-  const functions = listFunctions(file, go);
-  const originOf = goOrigins(go?.functions.map(({ name }) => name) ?? []);
+  const goTable = GoTable.fromElf(file);
+  const functions = listFunctions(file, goTable);
+  const originOf = goOrigins(goTable?.functions.map(({ name }) => name) ?? []);
   const isSyncCall = createSyncCallPredicate(file, functions, isSyncFunction);
   const isSyncCallInSupport = createSyncCallPredicate(file, functions, () => false);
   const containsData = new Set<number>();
@@ -127,7 +127,7 @@ function createSyncCallPredicate(
   functions: readonly FunctionRange[],
   isSyncSymbol: (symbol: string) => boolean,
 ): (call: Instruction) => boolean {
-  const known = new Map<number, boolean>();
+  const isSyncByTarget = new Map<number, boolean>();
   const isSyncTarget = (target: number): boolean => {
     const callee = functions[indexAt(functions, target)];
     if (callee !== undefined && isGoFunction(callee))
@@ -137,8 +137,8 @@ function createSyncCallPredicate(
   };
   return ({ target, base }) => {
     if (target === undefined) return base === BASE_REGISTER_CODES.rip;
-    const isSync = known.get(target) ?? isSyncTarget(target);
-    known.set(target, isSync);
+    const isSync = isSyncByTarget.get(target) ?? isSyncTarget(target);
+    isSyncByTarget.set(target, isSync);
     return isSync;
   };
 }

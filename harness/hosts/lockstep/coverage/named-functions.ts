@@ -18,37 +18,37 @@ const COMPILER_HELPER = /^__|^_(?:start|init|fini|GLOBAL_.*)$|^(?:(?:de)?registe
 /** Returns the functions of the binary at `path`, by address. */
 export function readNamedFunctions(path: string): readonly NamedFunction[] {
   const read = (file: ElfFile): NamedFunction[] => {
-    const go = GoTable.of(file);
-    return nameFunctions(file, go, listFunctions(file, go));
+    const goTable = GoTable.fromElf(file);
+    return nameFunctions(file, goTable, listFunctions(file, goTable));
   };
   return ElfFile.read(path, read) ?? [];
 }
 
 export function nameFunctions(
   file: ElfFile,
-  go: GoTable | undefined,
+  goTable: GoTable | undefined,
   functions: readonly FunctionRange[],
 ): NamedFunction[] {
-  const project = go && repositoryImportPath(file, go);
+  const project = goTable && repositoryImportPath(file, goTable);
   return functions.map((func) => {
     const { start, end } = func;
-    if (go === undefined || !isGoFunction(func)) {
+    if (goTable === undefined || !isGoFunction(func)) {
       const name = func.name && plainName(func.name);
       const isAdded = name !== undefined && (isStandardName(name) || COMPILER_HELPER.test(name));
-      const origin = isAdded ? 'toolchain' : go === undefined ? 'own' : 'dependency';
+      const origin = isAdded ? 'toolchain' : goTable === undefined ? 'own' : 'dependency';
       return { start, end, name, origin };
     }
     const path = `${packageOf(func.name)}/`;
     const isInProject = path === 'main/' || (path.startsWith(`${project}/`) && !path.includes('/vendor/'));
-    const isGenerated = GENERATED_GO_FILE.test(go.positionsAt(func, start).at(-1)?.file ?? '');
+    const isGenerated = GENERATED_GO_FILE.test(goTable.positionsAt(func, start).at(-1)?.file ?? '');
     const origin = isGenerated ? 'toolchain' : isInProject || project === undefined ? 'own' : 'dependency';
     return { start, end, name: func.name, origin };
   });
 }
 
 /** Returns the import path of the repository that a Go program comes from, such as `go.etcd.io/etcd`. */
-function repositoryImportPath(file: ElfFile, go: GoTable): string | undefined {
-  const path = mainModule(file) ?? mainFolder(go);
+function repositoryImportPath(file: ElfFile, goTable: GoTable): string | undefined {
+  const path = mainModule(file) ?? mainFolder(goTable);
   return path && /^(?:(?:github|gitlab)\.com\/[^/]+\/[^/]+|[^/]+\.[^/]+\/[^/]+|[^/]+)/.exec(path)?.[0];
 }
 
@@ -65,8 +65,8 @@ function mainModule(file: ElfFile): string | undefined {
 }
 
 /** Without modules, the import path is part of the path of the main package's source. */
-function mainFolder(go: GoTable): string | undefined {
-  const main = go.functions.find(({ name }) => name === 'main.main');
-  const source = main && go.positionsAt(main, main.start).at(-1)?.file;
+function mainFolder(goTable: GoTable): string | undefined {
+  const main = goTable.functions.find(({ name }) => name === 'main.main');
+  const source = main && goTable.positionsAt(main, main.start).at(-1)?.file;
   return /(?:^|\/src\/)([\w-]+\.[\w.-]+\/.*)\/[^/]+$/.exec(source ?? '')?.[1];
 }

@@ -44,18 +44,18 @@ function debugFileOf(file: ElfFile): string {
 }
 
 function codeMapOf(file: ElfFile, binary: Binary, nativeRows: readonly LineRow[]): CodeMap {
-  const go = GoTable.of(file);
-  const all = listFunctions(file, go);
-  const names = nameFunctions(file, go, all);
-  const isStandard = createStandardSourcePredicate(go);
+  const goTable = GoTable.fromElf(file);
+  const all = listFunctions(file, goTable);
+  const names = nameFunctions(file, goTable, all);
+  const isStandard = createStandardSourcePredicate(goTable);
   const files = new Map<string, number>();
   const indexOf = (path: string): number => files.get(path) ?? files.set(path, files.size).size - 1;
   const functions = all.flatMap((func, index): MappedFunction[] => {
     const { name, origin } = names[index]!;
     const blocks = origin === 'toolchain' ? [] : blockAddresses(binary, func);
     if (blocks.length === 0) return [];
-    const isGo = go !== undefined && isGoFunction(func);
-    const rows = isGo ? go.lineRows(func) : rowsInRange(nativeRows, func);
+    const isGo = goTable !== undefined && isGoFunction(func);
+    const rows = isGo ? goTable.lineRows(func) : rowsInRange(nativeRows, func);
     const home = rows.find(({ line }) => line > 0)?.file;
     if (home !== undefined && isStandard(home)) return [];
     const linesIn = (block: Range): number[] => {
@@ -110,11 +110,11 @@ function rowsInRange(rows: readonly LineRow[], { start, end }: Range): readonly 
   return rows.slice(rows[first]?.address === start ? first : Math.max(0, first - 1), firstFrom(end));
 }
 
-function createStandardSourcePredicate(go: GoTable | undefined): (path: string) => boolean {
-  const main = go?.functions.find(({ name }) => name === 'runtime.main');
+function createStandardSourcePredicate(goTable: GoTable | undefined): (path: string) => boolean {
+  const main = goTable?.functions.find(({ name }) => name === 'runtime.main');
   const root =
     main &&
-    go!
+    goTable!
       .positionsAt(main, main.start)
       .at(-1)
       ?.file.replace(/runtime\/\w+\.go$/, '');

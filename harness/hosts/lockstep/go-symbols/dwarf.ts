@@ -30,15 +30,15 @@ const OUTERMOST_FUNCTIONS =
   /^runtime\.(goexit|mstart|rt0_go|clone|mcall|morestack|systemstack|asmcgocall)(\.abi0)?$/;
 
 /** Returns the sections by name. */
-export function buildDwarfSections(go: GoTable): Readonly<Record<string, Buffer>> {
+export function buildDwarfSections(goTable: GoTable): Readonly<Record<string, Buffer>> {
   const [info, lines, frames] = [new Bytes(), new Bytes(), new Bytes()];
-  for (let first = 0; first < go.functions.length; first += FUNCTIONS_PER_UNIT) {
-    const functions = go.functions.slice(first, first + FUNCTIONS_PER_UNIT);
+  for (let first = 0; first < goTable.functions.length; first += FUNCTIONS_PER_UNIT) {
+    const functions = goTable.functions.slice(first, first + FUNCTIONS_PER_UNIT);
     writeUnit(info, functions, lines.length);
-    writeLines(lines, go, functions);
+    writeLines(lines, goTable, functions);
   }
   frames.lengthPrefixed(() => frames.bytes(COMMON_INFORMATION_ENTRY).align());
-  for (const func of go.functions) frames.lengthPrefixed(() => writeFrame(frames, go, func));
+  for (const func of goTable.functions) frames.lengthPrefixed(() => writeFrame(frames, goTable, func));
   return {
     '.debug_abbrev': Buffer.from(ABBREVIATIONS),
     '.debug_info': info.buffer,
@@ -47,11 +47,11 @@ export function buildDwarfSections(go: GoTable): Readonly<Record<string, Buffer>
   };
 }
 
-function writeUnit(out: Bytes, functions: readonly GoFunction[], lineTable: number): void {
+function writeUnit(bytes: Bytes, functions: readonly GoFunction[], lineTable: number): void {
   const [{ start }, { end }] = [functions[0]!, functions.at(-1)!];
-  out.lengthPrefixed(() => {
-    out.int(4, 2).int(0, 4).int(8, 1);
-    out
+  bytes.lengthPrefixed(() => {
+    bytes.int(4, 2).int(0, 4).int(8, 1);
+    bytes
       .int(1, 1)
       .string(`go-${start.toString(16)}`)
       .int(LANGUAGE_GO, 1)
@@ -59,56 +59,56 @@ function writeUnit(out: Bytes, functions: readonly GoFunction[], lineTable: numb
       .int(end - start, 4)
       .int(lineTable, 4);
     for (const func of functions)
-      out
+      bytes
         .int(2, 1)
         .string(func.name)
         .int(func.start, 8)
         .int(func.end - func.start, 4);
-    out.int(0, 1);
+    bytes.int(0, 1);
   });
 }
 
-function writeLines(out: Bytes, go: GoTable, functions: readonly GoFunction[]): void {
-  const rows = functions.flatMap((func) => go.lineRows(func)).filter(({ line }) => line > 0);
+function writeLines(bytes: Bytes, goTable: GoTable, functions: readonly GoFunction[]): void {
+  const rows = functions.flatMap((func) => goTable.lineRows(func)).filter(({ line }) => line > 0);
   const files = new Map([...new Set(rows.map(({ file }) => file))].map((file, index) => [file, index + 1]));
-  out.lengthPrefixed(() => {
-    out.int(4, 2).lengthPrefixed(() => {
-      out.bytes(LINE_PARAMETERS).int(0, 1);
-      for (const file of files.keys()) out.string(file).bytes([0, 0, 0]);
-      out.int(0, 1);
+  bytes.lengthPrefixed(() => {
+    bytes.int(4, 2).lengthPrefixed(() => {
+      bytes.bytes(LINE_PARAMETERS).int(0, 1);
+      for (const file of files.keys()) bytes.string(file).bytes([0, 0, 0]);
+      bytes.int(0, 1);
     });
     let last = { address: functions[0]!.start, line: 1, file: '' };
-    out.bytes(LINE_OPCODES.setAddress).int(last.address, 8);
+    bytes.bytes(LINE_OPCODES.setAddress).int(last.address, 8);
     for (const row of rows) {
-      if (row.file !== last.file) out.int(LINE_OPCODES.setFile, 1).varint(files.get(row.file)!);
-      out.int(LINE_OPCODES.advanceAddress, 1).varint(row.address - last.address);
-      out
+      if (row.file !== last.file) bytes.int(LINE_OPCODES.setFile, 1).varint(files.get(row.file)!);
+      bytes.int(LINE_OPCODES.advanceAddress, 1).varint(row.address - last.address);
+      bytes
         .int(LINE_OPCODES.advanceLine, 1)
         .varint(row.line - last.line)
         .int(LINE_OPCODES.copy, 1);
       last = row;
     }
-    out
+    bytes
       .int(LINE_OPCODES.advanceAddress, 1)
       .varint(functions.at(-1)!.end - last.address)
       .bytes(LINE_OPCODES.end);
   });
 }
 
-function writeFrame(out: Bytes, go: GoTable, func: GoFunction): void {
-  out
+function writeFrame(bytes: Bytes, goTable: GoTable, func: GoFunction): void {
+  bytes
     .int(0, 4)
     .int(func.start, 8)
     .int(func.end - func.start, 8);
-  if (OUTERMOST_FUNCTIONS.test(func.name)) out.bytes(FRAME_OPCODES.noCaller);
+  if (OUTERMOST_FUNCTIONS.test(func.name)) bytes.bytes(FRAME_OPCODES.noCaller);
   let offset = 0;
-  for (const [size, end] of go.frameSizes(func)) {
-    out
+  for (const [size, end] of goTable.frameSizes(func)) {
+    bytes
       .int(FRAME_OPCODES.setSize, 1)
       .varint(Math.max(0, size) + 8)
       .int(FRAME_OPCODES.advance, 1)
       .int(end - offset, 4);
     offset = end;
   }
-  out.align();
+  bytes.align();
 }

@@ -29,8 +29,8 @@ interface Section {
 /** Returns false, and writes nothing, unless `executable` is a Go program without debug information. */
 export function writeGoSymbols(executable: string, output: string): boolean {
   const bytes = ElfFile.read(executable, (file) => {
-    const go = hasDebugInformation(file) ? undefined : GoTable.of(file);
-    return go === undefined || go.functions.length === 0 ? undefined : symbolFile(file, go);
+    const goTable = hasDebugInformation(file) ? undefined : GoTable.fromElf(file);
+    return goTable === undefined || goTable.functions.length === 0 ? undefined : symbolFile(file, goTable);
   });
   if (bytes !== undefined) writeFileSync(output, bytes);
   return bytes !== undefined;
@@ -44,11 +44,11 @@ function hasDebugInformation(file: ElfFile): boolean {
   return isInstalled || (file.section('.debug_info') ?? file.section('.zdebug_info')) !== undefined;
 }
 
-function symbolFile(file: ElfFile, go: GoTable): Buffer | undefined {
+function symbolFile(file: ElfFile, goTable: GoTable): Buffer | undefined {
   const [text, frames] = [file.section('.text'), file.section('.eh_frame')];
   if (text === undefined) return undefined;
   const [strings, symbols] = [new Bytes().string(''), new Bytes().bytes(Buffer.alloc(SYMBOL_SIZE))];
-  for (const { name = '', start, end } of [...go.functions, ...file.symbols()]) {
+  for (const { name = '', start, end } of [...goTable.functions, ...file.symbols()]) {
     symbols
       .int(strings.length, 4)
       .int(GLOBAL_FUNCTION, 2)
@@ -65,7 +65,7 @@ function symbolFile(file: ElfFile, go: GoTable): Buffer | undefined {
     ...(frames === undefined
       ? []
       : [{ ...frames, type: SECTION_TYPES.data, flags: SECTION_FLAGS.loaded, bytes: file.bytesOf(frames) }]),
-    ...Object.entries(buildDwarfSections(go)).map(([name, bytes]) => ({
+    ...Object.entries(buildDwarfSections(goTable)).map(([name, bytes]) => ({
       name,
       type: SECTION_TYPES.data,
       bytes,
@@ -73,10 +73,10 @@ function symbolFile(file: ElfFile, go: GoTable): Buffer | undefined {
   ]);
 }
 
-function buildElfFile(type: number, given: readonly Section[]): Buffer {
-  const names = ['', ...given.map(({ name }) => name), '.shstrtab', ''].join('\0');
+function buildElfFile(type: number, givenSections: readonly Section[]): Buffer {
+  const names = ['', ...givenSections.map(({ name }) => name), '.shstrtab', ''].join('\0');
   const sections: Section[] = [
-    ...given,
+    ...givenSections,
     { name: '.shstrtab', type: SECTION_TYPES.strings, bytes: Buffer.from(names) },
   ];
   const [body, table] = [new Bytes(), new Bytes().bytes(Buffer.alloc(HEADER_SIZE))];

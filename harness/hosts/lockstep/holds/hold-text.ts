@@ -9,33 +9,33 @@ const LONG_HOLD_MS = 10;
 const MAX_SHOWN_HOLDS = 5;
 
 /** Returns `thread 3 was held for 4 ms in walCheckpoint (wal.c:2190), while thread 1 ran`. */
-export function holdText(held: HeldThread): string {
-  const { hold, thread, lasted } = held;
-  const who = hold.node === undefined ? `thread ${thread}` : `thread ${thread} of ${hold.node}`;
-  return `${who} was held for ${formatHoldDuration(lasted)} ${formatHoldLocation(held)}${describeConcurrentThreads(held)}`;
+export function holdText(heldThread: HeldThread): string {
+  const { hold, thread, lasted } = heldThread;
+  const threadText = hold.node === undefined ? `thread ${thread}` : `thread ${thread} of ${hold.node}`;
+  return `${threadText} was held for ${formatHoldDuration(lasted)} ${formatHoldLocation(heldThread)}${describeConcurrentThreads(heldThread)}`;
 }
 
 /**
  * Lists the holds of a failing run, or its last few. `isMinimal` says that none can be removed or made much shorter, so
  * that the failure needs them.
  */
-export function holdLines(held: readonly HeldThread[], isMinimal: boolean): string[] {
-  if (held.length === 0) return [];
-  const shown = held.slice(-MAX_SHOWN_HOLDS);
-  const counted = plural(held.length, 'hold');
+export function holdLines(heldThreads: readonly HeldThread[], isMinimal: boolean): string[] {
+  if (heldThreads.length === 0) return [];
+  const shownHolds = heldThreads.slice(-MAX_SHOWN_HOLDS);
+  const counted = plural(heldThreads.length, 'hold');
   const head = isMinimal
     ? `The failure needs ${counted}`
     : `The run has ${counted}, which may not all matter`;
-  const longest = Math.max(...held.map(({ lasted }) => lasted));
-  const total = held.reduce((sum, { lasted }) => sum + lasted, 0);
-  const what =
+  const longest = Math.max(...heldThreads.map(({ lasted }) => lasted));
+  const total = heldThreads.reduce((sum, { lasted }) => sum + lasted, 0);
+  const durationText =
     longest >= LONG_HOLD_MS
       ? `a long hold (${formatHoldDuration(longest)})`
       : `holds of ${formatHoldDuration(total)} in all`;
-  const warning = `It needs ${what}, so either the other threads have much to do meanwhile, or a timeout or a sleep is too short for a busy machine.`;
+  const warning = `It needs ${durationText}, so either the other threads have much to do meanwhile, or a timeout or a sleep is too short for a busy machine.`;
   return [
-    `${head}${shown.length < held.length ? `. The last ${shown.length}` : ''}:`,
-    ...shown.map((each) => `  ${holdText(each)}`),
+    `${head}${shownHolds.length < heldThreads.length ? `. The last ${shownHolds.length}` : ''}:`,
+    ...shownHolds.map((heldThread) => `  ${holdText(heldThread)}`),
     ...(isMinimal && total >= LONG_HOLD_MS ? [warning] : []),
   ];
 }

@@ -15,7 +15,7 @@ function withWarmTracer(work: () => Promise<void>): Promise<void> {
   return work().finally(close);
 }
 
-describe.runIf(canRun)('holds', { tags: ['deep'] }, () => {
+describe.runIf(canRun)('injected thread delays', { tags: ['deep'] }, () => {
   test.each([
     ['threads', 'cc -O2 -s -pthread -o workers workers.c counter.c'],
     ['threads', 'cc -O2 -s -static -pthread -o workers workers.c counter.c 2>&1'],
@@ -34,11 +34,11 @@ describe.runIf(canRun)('holds', { tags: ['deep'] }, () => {
         const run = (seed: number, holds?: object) => trace(['./workers', mode], { cwd, seed, holds });
         for (let seed = 1; ; seed++) {
           expect(seed, 'a seed fails').toBeLessThan(200);
-          const drawn = await run(seed, {});
-          if (drawn.output === '') continue;
-          const list = readHolds(drawn.folder)!.held.map(({ hold }) => hold);
-          expect(drawn.output).toMatch(/^error: the counter is \d\n$/);
-          expect((await run(seed, { list })).hash).toBe(drawn.hash);
+          const runWithHolds = await run(seed, {});
+          if (runWithHolds.output === '') continue;
+          const list = readHolds(runWithHolds.folder)!.held.map(({ hold }) => hold);
+          expect(runWithHolds.output).toMatch(/^error: the counter is \d\n$/);
+          expect((await run(seed, { list })).hash).toBe(runWithHolds.hash);
           expect((await run(seed)).end).toEqual(CLEAN_EXIT);
           return;
         }
@@ -52,12 +52,16 @@ describe.runIf(canRun)('holds', { tags: ['deep'] }, () => {
         const cwd = await buildFixtures('cc -O2 -pthread -o correct correct.c');
         let count = 0;
         for (const seed of name === 'spin-lock' ? SEEDS.slice(0, 8) : SEEDS) {
-          const drawn = await trace(['./correct', name], { cwd, seed, holds: {} });
-          const list = readHolds(drawn.folder)!.held.map(({ hold }) => hold);
+          const runWithHolds = await trace(['./correct', name], { cwd, seed, holds: {} });
+          const list = readHolds(runWithHolds.folder)!.held.map(({ hold }) => hold);
           const listed = await trace(['./correct', name], { cwd, seed, holds: { list } });
-          expect([seed, drawn.end, listed.hash], drawn.output).toEqual([seed, CLEAN_EXIT, drawn.hash]);
+          expect([seed, runWithHolds.end, listed.hash], runWithHolds.output).toEqual([
+            seed,
+            CLEAN_EXIT,
+            runWithHolds.hash,
+          ]);
           expect(list.length).toBeLessThanOrEqual(400);
-          expect(drawn.virtualMs).toBeLessThan(550);
+          expect(runWithHolds.virtualMs).toBeLessThan(550);
           count += list.length;
         }
         expect(count).toBeGreaterThan(10);

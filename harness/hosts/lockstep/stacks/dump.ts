@@ -81,13 +81,13 @@ export function writeDumps(folder: string, dumps: readonly Dump[]): void {
 /** Removes the other dumps of a run that has just ended, with their files. */
 export function pruneDumps(folder: string, isKept: (dump: Dump) => boolean): void {
   const dumps = readDumps(folder);
-  const kept = dumps.filter(isKept);
-  if (kept.length === dumps.length) return;
+  const keptDumps = dumps.filter(isKept);
+  if (keptDumps.length === dumps.length) return;
   const filesOf = ({ core, copies }: Dump): string[] => [core ?? [], copies ?? []].flat();
-  const needed = new Set(kept.flatMap(filesOf));
-  for (const file of kept.length === 0 ? [CORES_FOLDER, STACKS_FILE] : dumps.flatMap(filesOf))
+  const needed = new Set(keptDumps.flatMap(filesOf));
+  for (const file of keptDumps.length === 0 ? [CORES_FOLDER, STACKS_FILE] : dumps.flatMap(filesOf))
     if (!needed.has(file)) rmSync(join(folder, file), { recursive: true, force: true });
-  if (kept.length > 0) writeDumps(folder, kept);
+  if (keptDumps.length > 0) writeDumps(folder, keptDumps);
 }
 
 /** Removes the core files of a run, and keeps the list of its dumps. */

@@ -13,18 +13,18 @@ const STARTUP_FRAME =
 
 /** Returns the stacks of the threads involved, and the command that opens each core file. */
 export function stackLines(dumps: readonly Dump[], folder: string): readonly string[] {
-  const here = relative(process.cwd(), folder) || '.';
-  const more = dumps.length - DISPLAY_LIMITS.dumps;
+  const displayPath = relative(process.cwd(), folder) || '.';
+  const omittedCount = dumps.length - DISPLAY_LIMITS.dumps;
   return [
-    ...dumps.slice(0, DISPLAY_LIMITS.dumps).flatMap((dump) => dumpLines(dump, here)),
-    ...(more > 0 ? [`and ${more} more in ${here}/${STACKS_FILE}`] : []),
+    ...dumps.slice(0, DISPLAY_LIMITS.dumps).flatMap((dump) => dumpLines(dump, displayPath)),
+    ...(omittedCount > 0 ? [`and ${omittedCount} more in ${displayPath}/${STACKS_FILE}`] : []),
     ...new Set(dumps.flatMap(({ problem }) => problem ?? [])),
   ].map(printableLine);
 }
 
 function dumpLines(dump: Dump, folder: string): readonly string[] {
   const { node, executable, pid, event, time, core } = dump;
-  const who =
+  const processText =
     node === undefined
       ? `${basename(executable)} (process ${pid})`
       : `${node} (${basename(executable)}, process ${pid})`;
@@ -33,11 +33,11 @@ function dumpLines(dump: Dump, folder: string): readonly string[] {
     const key = JSON.stringify([thread.call, thread.frames]);
     stacks.set(key, [...(stacks.get(key) ?? []), thread]);
   }
-  const more = stacks.size - DISPLAY_LIMITS.stacks;
+  const omittedCount = stacks.size - DISPLAY_LIMITS.stacks;
   return [
-    `${who} ${event} at ${formatRunTime(time)}:`,
+    `${processText} ${event} at ${formatRunTime(time)}:`,
     ...[...stacks.values()].slice(0, DISPLAY_LIMITS.stacks).flatMap(threadLines),
-    ...(more > 0 ? [`  and ${plural(more, 'more stack')} in ${STACKS_FILE}`] : []),
+    ...(omittedCount > 0 ? [`  and ${plural(omittedCount, 'more stack')} in ${STACKS_FILE}`] : []),
     ...(core === undefined
       ? []
       : [`  core file: ${['gdb', ...gdbArguments(dump, folder)].map(shellWord).join(' ')}`]),
@@ -47,13 +47,13 @@ function dumpLines(dump: Dump, folder: string): readonly string[] {
 /** `threads` have the same stack. */
 function threadLines(threads: readonly DumpedThread[]): readonly string[] {
   const { call, frames = [] } = threads[0]!;
-  const who = `${threads.length === 1 ? 'thread' : 'threads'} ${elideMiddle(threads.map(({ thread }) => thread).join(', '), 60)}`;
-  const own = frames.slice(0, frames.findLastIndex((frame) => !isStartup(frame)) + 1 || undefined);
-  const more = own.length - DISPLAY_LIMITS.frames;
+  const threadText = `${threads.length === 1 ? 'thread' : 'threads'} ${elideMiddle(threads.map(({ thread }) => thread).join(', '), 60)}`;
+  const programFrames = frames.slice(0, frames.findLastIndex((frame) => !isStartup(frame)) + 1 || undefined);
+  const omittedCount = programFrames.length - DISPLAY_LIMITS.frames;
   return [
-    `  ${who}${call === undefined ? '' : `, waiting in ${call}`}`,
-    ...own.slice(0, DISPLAY_LIMITS.frames).map((frame) => `    ${frameText(frame)}`),
-    ...(more > 0 ? [`    and ${plural(more, 'more frame')}`] : []),
+    `  ${threadText}${call === undefined ? '' : `, waiting in ${call}`}`,
+    ...programFrames.slice(0, DISPLAY_LIMITS.frames).map((frame) => `    ${frameText(frame)}`),
+    ...(omittedCount > 0 ? [`    and ${plural(omittedCount, 'more frame')}`] : []),
   ];
 }
 

@@ -16,8 +16,8 @@ const NO_UNWINDER_MESSAGE = 'stacks need gdb or elfutils; on Debian or Ubuntu: a
 export async function unwindDumps(folder: string, alias?: FolderAlias): Promise<readonly Dump[]> {
   const unwinder = UNWINDERS.find(({ program }) => findExecutable(program, process.env['PATH'] ?? ''));
   const dumps: Dump[] = [];
-  for (const dump of readDumps(folder).map((each) =>
-    alias === undefined ? each : withRealPaths(each, alias),
+  for (const dump of readDumps(folder).map((storedDump) =>
+    alias === undefined ? storedDump : withRealPaths(storedDump, alias),
   )) {
     if (dump.core === undefined || dump.threads.some(({ frames }) => frames)) dumps.push(dump);
     else
@@ -35,14 +35,14 @@ function withRealPaths(dump: Dump, { path, shownAs }: FolderAlias): Dump {
   const real = (file: string): string =>
     file.startsWith(`${shownAs}/`) ? path + file.slice(shownAs.length) : file;
   const libraries = dump.code.filter(
-    (each) => each.path !== dump.executable && real(each.path) !== each.path,
+    (mapping) => mapping.path !== dump.executable && real(mapping.path) !== mapping.path,
   );
   return {
     ...dump,
     executable: real(dump.executable),
-    code: dump.code.map((each) => ({ ...each, path: real(each.path) })),
+    code: dump.code.map((mapping) => ({ ...mapping, path: real(mapping.path) })),
     ...(libraries.length > 0 && {
-      libraryPath: [...new Set(libraries.map((each) => dirname(real(each.path))))],
+      libraryPath: [...new Set(libraries.map((mapping) => dirname(real(mapping.path))))],
     }),
   };
 }
@@ -75,7 +75,7 @@ function withSymbols(dump: Dump, folder: string): Dump {
 
 /** Ends the stack at code without a file, such as a JIT's. An unwinder only guesses from there on. */
 function framesOf(frames: readonly RawFrame[], code: readonly MappedCode[]): Frame[] {
-  const placed = frames.map(({ pc = -1, ...frame }): Frame => {
+  const locatedFrames = frames.map(({ pc = -1, ...frame }): Frame => {
     const mapping = code.find(({ start, end }) => start <= pc && pc < end);
     return {
       ...frame,
@@ -83,8 +83,8 @@ function framesOf(frames: readonly RawFrame[], code: readonly MappedCode[]): Fra
     };
   });
   // A call through a bad pointer leaves only the innermost frame without a file.
-  const end = placed.findIndex(
+  const end = locatedFrames.findIndex(
     (frame, index) => index > 0 && (frame.function ?? frame.address) === undefined,
   );
-  return end < 0 ? placed : placed.slice(0, end);
+  return end < 0 ? locatedFrames : locatedFrames.slice(0, end);
 }

@@ -29,9 +29,9 @@ export function mountAlias({ path, shownAs }: FolderAlias): void {
 
 /** Covers the deepest existing folder above `path` with one in memory that has the same entries, and `path` too. */
 function makeMountPoint(path: string): void {
-  let above = dirname(path);
-  while (!existsSync(above)) above = dirname(above);
-  const covered = realpathSync(above);
+  let parentPath = dirname(path);
+  while (!existsSync(parentPath)) parentPath = dirname(parentPath);
+  const covered = realpathSync(parentPath);
   const entries = entriesOf(covered);
   throwIfError('mounting a folder', sys.mount('faultline', STAGING_FOLDER, 'tmpfs', 0, 'mode=1777'));
   // Otherwise the copy of `/dev` would contain the new folder itself.
@@ -43,7 +43,7 @@ function makeMountPoint(path: string): void {
     else if (existsSync(from)) symlinkSync(readlinkSync(from), to);
     if (!entry.isSymbolicLink()) sys.mount(from, to, null, RECURSIVE_BIND, null);
   }
-  mkdirSync(join(STAGING_FOLDER, relative(above, path)), { recursive: true });
+  mkdirSync(join(STAGING_FOLDER, relative(parentPath, path)), { recursive: true });
   sys.mount(null, STAGING_FOLDER, null, PRIVATE, null);
   process.chdir(STAGING_FOLDER);
   throwIfError(`mounting ${covered}`, sys.mount('.', covered, null, MOVE, null));

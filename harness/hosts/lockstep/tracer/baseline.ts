@@ -17,12 +17,14 @@ export class Baseline {
 
   /**
    * Closes every descriptor and removes every mount of the run, so nothing that outlives a run may keep a descriptor.
-   * Returns false if something else has changed, or if a process other than `kept` remains.
+   * Returns false if something else has changed, or if a process other than `keptPid` remains.
    */
-  restore(kept: number | undefined): boolean {
+  restore(keptPid: number | undefined): boolean {
     while (sys.wait4(-1, null, WAIT_ANY_NOHANG, null) > 0);
     for (const fd of openDescriptors()) if (!this.#descriptors.has(fd)) sys.close(fd);
-    return processIds().every((pid) => pid === kept || this.#processes.has(pid)) && this.#unmountNewMounts();
+    return (
+      processIds().every((pid) => pid === keptPid || this.#processes.has(pid)) && this.#unmountNewMounts()
+    );
   }
 
   #unmountNewMounts(): boolean {

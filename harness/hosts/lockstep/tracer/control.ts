@@ -11,7 +11,7 @@ import { onSignalSent } from './world/signals.ts';
 import type { World } from './world/world.ts';
 
 /** While one operation is held at a moment, the node's other threads have this long to send their replies. */
-const REPLY_GRACE_PERIOD = 5 * MILLISECOND;
+const REPLY_GRACE_PERIOD_NS = 5 * MILLISECOND;
 
 /** `isDriverKept` is true for a driver that outlives the run. */
 export function createControl(
@@ -50,7 +50,7 @@ function createControlMethods(
   const moments: [number, FileOperation | null][] = [];
   let failpoints: Failpoints | undefined;
   const report = (id: number, operation: FileOperation | null, isUrgent: boolean): void =>
-    void world.timers.set(clock.deadlineAfter(isUrgent ? 0 : REPLY_GRACE_PERIOD), () => {
+    void world.timers.set(clock.deadlineAfter(isUrgent ? 0 : REPLY_GRACE_PERIOD_NS), () => {
       moments.push([id, operation]);
       sys.kill(world.root!.pid, signals[MOMENT_SIGNAL]);
       onSignalSent(world.root!);
@@ -70,20 +70,20 @@ function createControlMethods(
     },
     clockError(node) {
       const group = threads.group(node);
-      const isRunning = threads.all.some(({ process }) => process.group === group);
+      const isRunning = threads.allThreads.some(({ process }) => process.group === group);
       return isRunning ? clock.skewOf(group) / MILLISECOND : null;
     },
     keepInMemory: (folder) => memoryFolders.add(folder),
     setMounts: (root, mounts) => disks.containers.set(root, mounts),
     restartMachine: (node) => void (threads.group(node).restartedAt = clock.now),
     addDisk: (node, folder, settings) => disks.add(node, folder, settings),
-    trouble: (node, trouble) => disks.get(node).diskHealth.setFault(trouble),
+    trouble: (node, diskFault) => disks.get(node).diskHealth.setFault(diskFault),
     diskCounters: (node) => disks.get(node).diskHealth.counters,
     settle: (node) => disks.get(node).makeDurable(),
     powerOff: (node, loses, seed) => disks.get(node).powerOff(loses, seed),
     powerOn: (node) => disks.get(node).diskHealth.setPower(true),
     failWaitingSyncs: (node) => disks.get(node).abortRequests(),
-    flip: (node, where) => flipStoredBit(disks.get(node).folder, where) ?? null,
+    flip: (node, relativePosition) => flipStoredBit(disks.get(node).folder, relativePosition) ?? null,
     watch: (node, id, moment, isUrgent) =>
       disks.get(node).gate.observe(id, moment, (operation) => report(id, operation, isUrgent)),
     watchThreads(node, id, moment, isUrgent) {

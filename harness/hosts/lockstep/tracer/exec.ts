@@ -87,11 +87,11 @@ export function mapClock(thread: Thread, inject: InjectCall, file: string): void
  * An ordinary user has every capability in the sandbox. A command keeps none. The driver's children need most of them to
  * enter a node's namespaces.
  */
-function limitCapabilities(inject: InjectCall, { clock }: World, kept: number): void {
+function limitCapabilities(inject: InjectCall, { clock }: World, keptCapabilities: number): void {
   if (process.getuid!() === 0) return;
-  const high = kept === 0 ? 0 : -1;
+  const high = keptCapabilities === 0 ? 0 : -1;
   const header = clock.placeInSharedPage(
-    encodeInts(CAPABILITY_VERSION, 0, kept, kept, kept, high, high, high),
+    encodeInts(CAPABILITY_VERSION, 0, keptCapabilities, keptCapabilities, keptCapabilities, high, high, high),
   );
   inject('capset', header, header + 8);
 }

@@ -28,7 +28,7 @@ export class IdleDriver {
 
   private constructor({ root, threads }: World) {
     this.pid = root!.pid;
-    this.#tids = threads.all.map(({ tid }) => tid);
+    this.#tids = threads.allThreads.map(({ tid }) => tid);
     this.#descriptors = descriptorsOf(this.pid);
   }
 
@@ -42,7 +42,7 @@ export class IdleDriver {
     if (!runUntilIdle(scheduler)) return false;
     const added = descriptorsOf(this.pid).filter((target) => !this.#descriptors.includes(target));
     return (
-      scheduler.world.threads.all.map(({ tid }) => tid).join() === this.#tids.join() &&
+      scheduler.world.threads.allThreads.map(({ tid }) => tid).join() === this.#tids.join() &&
       added.length <= MAX_NEW_DESCRIPTORS &&
       !added.some((target) => target.startsWith('socket:'))
     );
@@ -63,7 +63,7 @@ function runUntilIdle(scheduler: Scheduler): boolean {
   return (
     withTraps(() => scheduler.runUntilIdle(MAX_STEPS)) &&
     threads.processes.size === 1 &&
-    threads.all.every(({ position }) => position === 'before')
+    threads.allThreads.every(({ position }) => position === 'before')
   );
 }
 

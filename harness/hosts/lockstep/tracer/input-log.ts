@@ -62,16 +62,16 @@ export class InputLog implements Observer {
   /** `at` is the position of the path among the arguments. The flags follow it. */
   #addOpenedFile(thread: Thread, folder: number, at: number): void {
     if ((thread.int(at + 1) & WRITE_ACCESS) !== 0 || this.#inputs.size >= MAX_FILES) return;
-    const given = thread.memory.string(thread.arg(at)).replace(BYTECODE_PATH, '$1.py');
-    const key = `${thread.process.pid} ${folder} ${given}`;
-    if (IGNORED_PATH.test(given) || this.#openedPaths.has(key)) return;
+    const rawPath = thread.memory.string(thread.arg(at)).replace(BYTECODE_PATH, '$1.py');
+    const key = `${thread.process.pid} ${folder} ${rawPath}`;
+    if (IGNORED_PATH.test(rawPath) || this.#openedPaths.has(key)) return;
     this.#openedPaths.add(key);
-    const isAbsolute = given.startsWith('/');
+    const isAbsolute = rawPath.startsWith('/');
     const start = `/proc/${thread.tid}/${isAbsolute ? 'root' : folder === AT_FDCWD ? 'cwd' : `fd/${folder}`}`;
-    const source = `${start}/${given}`;
+    const source = `${start}/${rawPath}`;
     const stats = statSync(source, { throwIfNoEntry: false });
     if (stats?.isFile() !== true || stats.size > MAX_FILE_SIZE) return;
-    const path = join(isAbsolute ? '/' : readlinkSync(start), given);
+    const path = join(isAbsolute ? '/' : readlinkSync(start), rawPath);
     if (!IGNORED_PATH.test(path) && stats.ctimeMs < this.#startedAt) this.#add('file', path, source, stats);
   }
 

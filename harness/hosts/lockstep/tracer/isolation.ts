@@ -50,13 +50,13 @@ export function isolateTracer(cpu: number): boolean {
 export function isolateRun(visiblePaths: readonly string[], firstPid: number): string {
   throwIfError('unshare', sys.unshare(RUN_NAMESPACES));
   sys.sethostname('localhost', 'localhost'.length);
-  if (!visiblePaths.some((path) => path.startsWith(`${SHARED_MEMORY}/`))) mountEmpty(SHARED_MEMORY);
+  if (!visiblePaths.some((path) => path.startsWith(`${SHARED_MEMORY}/`))) mountEmptyTmpfs(SHARED_MEMORY);
   // Terminals are numbered from 0 in every run. Where this mount fails, they share the machine's numbers.
   sys.mount('devpts', '/dev/pts', 'devpts', 0, 'newinstance,ptmxmode=666,mode=620');
   privateTmp(visiblePaths);
   const folder = TRACER_FOLDER;
   mkdirSync(folder, { mode: 0o755, recursive: true });
-  mountEmpty(folder);
+  mountEmptyTmpfs(folder);
   const { isOk, output } = runUntraced(['sh'], setupScript(TCP_TUNING), folder);
   if (!isOk) throw new Error(`the loopback device could not be set up: ${output}`);
   if (existsSync(LAST_PID)) writeFileSync(LAST_PID, String(firstPid - 1));
@@ -74,12 +74,17 @@ export function withFixedHome(env: Readonly<Record<string, string>>): Record<str
 function setLimit(resource: number, value: number): void {
   const limits = Buffer.alloc(16);
   sys.prlimit(0, resource, null, limits);
-  const hard = readLong(limits, 8);
-  const wanted = hard < 0 ? value : Math.min(value, hard);
-  sys.prlimit(0, resource, encodeLongs(wanted, resource === RLIMIT_NUMBERS.files ? wanted : hard), null);
+  const hardLimit = readLong(limits, 8);
+  const softLimit = hardLimit < 0 ? value : Math.min(value, hardLimit);
+  sys.prlimit(
+    0,
+    resource,
+    encodeLongs(softLimit, resource === RLIMIT_NUMBERS.files ? softLimit : hardLimit),
+    null,
+  );
 }
 
-function mountEmpty(folder: string): void {
+function mountEmptyTmpfs(folder: string): void {
   throwIfError(`mounting ${folder}`, sys.mount('faultline', folder, 'tmpfs', 0, 'mode=1777'));
 }
 
@@ -93,7 +98,7 @@ function privateTmp(visiblePaths: readonly string[]): void {
   const entries = readdirSync(TMP, { withFileTypes: true })
     .filter(({ name }) => !name.startsWith('hsperfdata_') && !name.startsWith('.s.PGSQL'))
     .filter(({ name }, index) => index < MAX_TMP_ENTRIES || isNeeded(name));
-  mountEmpty(TMP);
+  mountEmptyTmpfs(TMP);
   for (const entry of entries) {
     const [from, to] = [join(original, entry.name), join(TMP, entry.name)];
     if (entry.isDirectory()) mkdirSync(to);

@@ -4,7 +4,7 @@ import { seccompFilter } from './kernel/filter.ts';
 import { throwIfError, signals, sys } from './kernel/libc.ts';
 import { encodeLongs } from './kernel/memory.ts';
 import { spawnShell } from './kernel/spawn.ts';
-import { EVENT, isStop, stopEvent } from './kernel/stops.ts';
+import { PTRACE_EVENT, isStop, stopEvent } from './kernel/stops.ts';
 import type { Group } from './world/thread.ts';
 import { REGISTER } from './kernel/tracee.ts';
 import { PR_SET_TSC, PR_TSC_SIGSEGV } from './kernel/traps.ts';
@@ -33,7 +33,7 @@ export function startRoot(world: World, { argv, env, stdio, group }: RootOptions
   const thread = world.threads.addProcess(pid, group);
   world.root = thread.process;
   sys.kill(pid, signals.SIGCONT);
-  for (let status = thread.nextStop(); stopEvent(status) !== EVENT.exec; status = thread.resume()) {
+  for (let status = thread.nextStop(); stopEvent(status) !== PTRACE_EVENT.exec; status = thread.resume()) {
     // The shell has printed why it cannot run the command.
     if (!isStop(status)) return world.threads.processEnded(thread, status);
   }

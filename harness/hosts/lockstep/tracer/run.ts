@@ -38,7 +38,7 @@ import { MemoryFolders } from './world/memory-folders.ts';
 import { UnsupportedError, World } from './world/world.ts';
 
 /** A reusable driver starts this long before time 0, in ns, because Node.js rejects times before its own start. */
-const DRIVER_HEAD_START = 10_000 * MILLISECOND;
+const DRIVER_HEAD_START_NS = 10_000 * MILLISECOND;
 const DRIVER_GROUP = 'the harness';
 
 export class Run {
@@ -134,7 +134,7 @@ export class Run {
 
   /** Instead of `trace`: only starts the driver, for later runs. */
   startDriver(): IdleDriver | undefined {
-    this.#world.clock.now = -DRIVER_HEAD_START;
+    this.#world.clock.now = -DRIVER_HEAD_START_NS;
     this.#env = withDeferredCertificates(this.#env);
     return this.#start(false) === undefined ? IdleDriver.start(this.#scheduler) : undefined;
   }

@@ -34,7 +34,7 @@ const EXPECTED_DISK_STATES: Record<Losses | 'nothing', { readonly always: RegExp
 export function diskRows({ runs }: HostDefinition): readonly Row[] {
   const crash = { fault: 'crash', target: 'n1' } as const;
   return [
-    ...DISK_FAULT_KINDS.map((trouble) => DISK_FAULT_ROWS[trouble]),
+    ...DISK_FAULT_KINDS.map((faultKind) => DISK_FAULT_ROWS[faultKind]),
     { modules: moduleCrashRow, programs: rowWithUnsyncedData, maelstrom: restartRow, running: restartRow }[
       runs
     ]('crash', crash),
@@ -75,11 +75,11 @@ function restartRow(name: string, entry: FaultEntry): Row {
     name,
     entry,
     stops: node,
-    during({ during }) {
+    checkDuring({ during }) {
       expect(during(node, 'beat')).toEqual([]);
       expect(distinctResults(during('n2', 'dial', node))).not.toContain('ok');
     },
-    after: (seen) => void expectOneRestart(seen, node),
+    checkAfter: (seen) => void expectOneRestart(seen, node),
   };
 }
 
@@ -87,7 +87,7 @@ function restartRow(name: string, entry: FaultEntry): Row {
 function moduleCrashRow(name: string, entry: FaultEntry): Row {
   return {
     ...restartRow(name, entry),
-    once(seen) {
+    checkAfterSomeRound(seen) {
       const previous = seen.before('n1', 'start').at(-1)!;
       const writes = seen.before('n1', 'unsynced-write').filter(({ began }) => began >= previous.ended);
       expect(expectOneRestart(seen, 'n1').sizes!.unsynced).toBeLessThan(
@@ -99,15 +99,22 @@ function moduleCrashRow(name: string, entry: FaultEntry): Row {
 
 function rowWithUnsyncedData(name: string, entry: FaultEntry, loses: Losses | 'nothing' = 'nothing'): Row {
   const { always, once } = EXPECTED_DISK_STATES[loses];
-  const sceneOf = (seen: ProbeObservations): string => {
-    const { pages, early, late } = expectOneRestart(seen, 'n1', entry.fault === 'shutdown').scene!;
+  const sceneOf = (probeObservations: ProbeObservations): string => {
+    const { pages, early, late } = expectOneRestart(
+      probeObservations,
+      'n1',
+      entry.fault === 'shutdown',
+    ).scene!;
     return `${pages} ${early} ${late}`;
   };
   return {
     ...restartRow(name, entry),
     prepare: ARM_ACTION,
-    after: (seen) => expect(sceneOf(seen)).toMatch(always),
-    ...(once && { once: (seen: ProbeObservations) => expect(sceneOf(seen)).toMatch(once) }),
+    checkAfter: (seen) => expect(sceneOf(seen)).toMatch(always),
+    ...(once && {
+      checkAfterSomeRound: (probeObservations: ProbeObservations) =>
+        expect(sceneOf(probeObservations)).toMatch(once),
+    }),
   };
 }
 
@@ -118,37 +125,37 @@ const DISK_FAULT_ROWS: Record<(typeof DISK_FAULT_KINDS)[number], Row> = {
   slow: {
     name: 'disk, slow',
     entry: { fault: 'disk', target: 'n1', trouble: 'slow', delay: `${SLOW_DISK_MS}ms` },
-    during({ during }) {
+    checkDuring({ during }) {
       expectAtLeast(observedDurations(during('n1', 'sync')), SLOW_DISK_MS - 1);
       expect(distinctResults(during('n1', 'sync'))).toEqual(['ok']);
     },
-    after: ({ after }) =>
+    checkAfter: ({ after }) =>
       expect(Math.min(...observedDurations(after('n1', 'sync')))).toBeLessThan(SLOW_DISK_MS - 1),
   },
   fail: {
     name: 'disk, fail',
     entry: { fault: 'disk', target: 'n1', trouble: 'fail' },
-    during({ during }) {
+    checkDuring({ during }) {
       expect(distinctResults(during('n1', 'sync'))).toEqual(['EIO']);
       expect(distinctResults(during('n2', 'sync'))).toEqual(['ok']);
     },
-    after: expectSyncsAgain,
+    checkAfter: expectSyncsAgain,
   },
   full: {
     name: 'disk, full',
     entry: { fault: 'disk', target: 'n1', trouble: 'full' },
-    during({ host, during }) {
+    checkDuring({ host, during }) {
       // In a JavaScript system an append cannot fail, so the sync reports the error.
       expect(distinctResults(during('n1', host.runs === 'programs' ? 'write' : 'sync'))).toEqual(['ENOSPC']);
       expect(during('n1', 'read')).not.toEqual([]);
     },
-    after: expectSyncsAgain,
+    checkAfter: expectSyncsAgain,
   },
 };
 
 const flipRow: Row = {
   ...restartRow('flip', { fault: 'flip', target: 'n3' }),
-  after(seen) {
+  checkAfter(seen) {
     expectOneRestart(seen, 'n3');
     // In this probe, a read reports how many stored bits differ from what was written.
     expect(new Set(observedValues(seen.before('n3', 'read')))).toEqual(new Set([0]));

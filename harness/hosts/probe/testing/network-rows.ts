@@ -25,7 +25,7 @@ function partitionRow(mode: CutMode, direction: Direction): Row {
   return {
     name: `partition, ${mode}, ${direction}`,
     entry: { fault: 'partition', shape: 'one', target: 'n1', mode, direction },
-    during(seen) {
+    checkDuring(seen) {
       expect(receivedMessages(seen, 'during', 'n2', 'n3')).not.toEqual([]);
       for (const { from, to, isCut } of links) {
         if (isCut) expect(receivedMessages(seen, 'during', from, to), `${from} to ${to}`).toEqual([]);
@@ -34,16 +34,18 @@ function partitionRow(mode: CutMode, direction: Direction): Row {
           expect(receivedMessages(seen, 'during', from, to), `${from} to ${to}`).not.toEqual([]);
       }
     },
-    after(seen) {
+    checkAfter(seen) {
       if (seen.host.runs === 'programs' || mode === 'reset') return;
       for (const { from, to } of links.filter(({ isCut }) => isCut)) {
         // Each node sends a message on every heartbeat. Mode `stall` delivers the first messages of the cut after
         // healing; mode `discard` never delivers them.
         const [first, , third] = seen.during(from, 'beat').map(({ began }) => began);
-        const early = receivedMessages(seen, 'since', from, to).filter(
+        const earlyMessages = receivedMessages(seen, 'since', from, to).filter(
           ({ began }) => began >= first! && began < third!,
         );
-        expect(early.length > 0, `messages that ${from} sent during the cut arrive`).toBe(mode === 'stall');
+        expect(earlyMessages.length > 0, `messages that ${from} sent during the cut arrive`).toBe(
+          mode === 'stall',
+        );
       }
     },
   };
@@ -78,7 +80,7 @@ function clientPartitionRow(mode: CutMode, direction: Direction): Row {
   return {
     name: `partition of clients, ${mode}, ${direction}`,
     entry: { fault: 'partition', shape: 'clients', target: 'n1', mode, direction },
-    during(seen) {
+    checkDuring(seen) {
       const { completions } = seen;
       expect(completions).not.toEqual([]);
       expect(completions.filter(({ type }) => type === 'ok')).toEqual([]);
@@ -100,12 +102,12 @@ function clientPartitionRow(mode: CutMode, direction: Direction): Row {
 const delayRow: Row = {
   name: 'delay',
   entry: { fault: 'delay', delay: `${DELAY_MS}ms` },
-  during(seen) {
+  checkDuring(seen) {
     expectAtLeast(observedDurations(receivedMessages(seen, 'during', 'n1', 'n2')), DELAY_MS - 1);
     if (seen.host.runs === 'programs')
       expectAtLeast(observedDurations(seen.during('n1', 'dial', 'n2')), 2 * DELAY_MS - 2);
   },
-  after: (seen) =>
+  checkAfter: (seen) =>
     expect(Math.min(...observedDurations(receivedMessages(seen, 'after', 'n1', 'n2')))).toBeLessThan(
       DELAY_MS - 1,
     ),
@@ -126,23 +128,23 @@ const packetRows: readonly Row[] = [
   {
     name: 'packet, loss',
     entry: { fault: 'packet', loss: '100%' },
-    during: ({ during }) => expect(sendTimes(during)).toEqual([]),
-    after: expectUndisturbed,
+    checkDuring: ({ during }) => expect(sendTimes(during)).toEqual([]),
+    checkAfter: expectUndisturbed,
   },
   {
     name: 'packet, duplicate',
     entry: { fault: 'packet', duplicate: '50%' },
-    during({ during }) {
+    checkDuring({ during }) {
       expect(new Set(sendTimes(during)).size).toBeLessThan(sendTimes(during).length);
       const lines = during('n2', 'line', 'n1').map(({ began }) => began);
       expect(new Set(lines).size, 'TCP hides duplicates').toBe(lines.length);
     },
-    after: expectUndisturbed,
+    checkAfter: expectUndisturbed,
   },
   {
     name: 'packet, reorder',
     entry: { fault: 'packet', reorder: '50%' },
-    during: ({ during }) => expect(sendTimes(during)).not.toEqual(sortAscending(sendTimes(during))),
-    after: expectUndisturbed,
+    checkDuring: ({ during }) => expect(sendTimes(during)).not.toEqual(sortAscending(sendTimes(during))),
+    checkAfter: expectUndisturbed,
   },
 ];

@@ -23,38 +23,38 @@ export const nodeRows: readonly Row[] = [
     name: 'pause',
     entry: { fault: 'pause', target: 'n1' },
     stops: 'n1',
-    during: ({ during }) => expect(during('n1', 'beat')).toEqual([]),
-    after: ({ since }) => expect(since('n1', 'start')).toEqual([]),
+    checkDuring: ({ during }) => expect(during('n1', 'beat')).toEqual([]),
+    checkAfter: ({ since }) => expect(since('n1', 'start')).toEqual([]),
   },
   {
     name: 'do',
     entry: { fault: 'do', target: 'n1', run: 'wave' },
-    during: ({ since }) => expect(since('n1', 'action')).toMatchObject([{ text: 'wave' }]),
-    after: ({ since }) => expect([...since('n1', 'action'), ...since('n2', 'action')]).toHaveLength(1),
+    checkDuring: ({ since }) => expect(since('n1', 'action')).toMatchObject([{ text: 'wave' }]),
+    checkAfter: ({ since }) => expect([...since('n1', 'action'), ...since('n2', 'action')]).toHaveLength(1),
   },
-  { name: 'quiet', entry: { fault: 'quiet' }, during: expectNoClientRequests },
-  { name: 'stall', entry: { fault: 'stall', target: 'clients' }, during: expectNoClientRequests },
+  { name: 'quiet', entry: { fault: 'quiet' }, checkDuring: expectNoClientRequests },
+  { name: 'stall', entry: { fault: 'stall', target: 'clients' }, checkDuring: expectNoClientRequests },
   // Clock faults also skew the timestamps of a JavaScript node's own reports, so n2 reports on the clock of n1.
   {
     name: 'clock, bump',
     entry: { fault: 'clock', target: 'n1', mode: 'bump', offset: `${CLOCK_OFFSET_MS / 1000}s` },
     stops: 'n1',
-    during({ during }) {
+    checkDuring({ during }) {
       expect(observedValues(during('n2', 'clock', 'n1')).at(-1)).toBeCloseTo(CLOCK_OFFSET_MS, -3);
       expect(new Set(clockOffsets(during, 'n3'))).toEqual(new Set([0]));
     },
-    after: expectCorrectClock,
+    checkAfter: expectCorrectClock,
   },
   {
     name: 'clock, drift',
     entry: { fault: 'clock', target: 'n1', mode: 'drift', drift: '-50%' },
     stops: 'n1',
-    during({ during }) {
+    checkDuring({ during }) {
       const readings = during('n2', 'clock', 'n1');
       const [first, last] = [readings[0]!, readings.at(-1)!];
       expect((last.value! - first.value!) / (last.ended - first.ended)).toBeCloseTo(-0.5, 1);
     },
-    after: expectCorrectClock,
+    checkAfter: expectCorrectClock,
   },
   {
     name: 'clock, strobe',
@@ -66,7 +66,7 @@ export const nodeRows: readonly Row[] = [
       period: '200ms',
     },
     stops: 'n1',
-    during: ({ during }) => expect(clockOffsets(during, 'n1').join('')).toMatch(/^[01]*10+1[01]*$/),
-    after: expectCorrectClock,
+    checkDuring: ({ during }) => expect(clockOffsets(during, 'n1').join('')).toMatch(/^[01]*10+1[01]*$/),
+    checkAfter: expectCorrectClock,
   },
 ];

@@ -77,10 +77,10 @@ export class ProbeRun {
   }
 
   /** Rejects if the host gave up the run. */
-  async run(plan: Plan, options: Pick<RunOptions, 'signal' | 'onEvent' | 'live'>): Promise<void> {
+  async run(plan: Plan, options: Pick<RunOptions, 'signal' | 'onEvent' | 'liveControl'>): Promise<void> {
     const { verdict } = await runPlan(plan, {
       ...options,
-      out: join(this.folder, 'out'),
+      resultsFolder: join(this.folder, 'out'),
       reproduce: () => [],
       onEvent: (event) => {
         if (event.kind === 'started') this.#runFolder = event.folder;

@@ -7,7 +7,7 @@ import { NODES, type Observation } from './probe-run.ts';
 import type { ProbeObservations } from './seen.ts';
 
 export type FaultEntry = { readonly fault: FaultName; readonly [field: string]: unknown };
-type ObservationCheck = (seen: ProbeObservations) => void;
+type ObservationCheck = (probeObservations: ProbeObservations) => void;
 
 export interface Row {
   readonly name: string;
@@ -17,10 +17,10 @@ export interface Row {
   /** The node that the fault keeps from reporting. All others must keep running. */
   readonly stops?: string;
   /** A check that must pass while the fault is active, and must fail without the fault. */
-  readonly during: ObservationCheck;
-  readonly after?: ObservationCheck;
+  readonly checkDuring: ObservationCheck;
+  readonly checkAfter?: ObservationCheck;
   /** For faults with a random effect: a check that must pass after some round. The fault is repeated until then. */
-  readonly once?: ObservationCheck;
+  readonly checkAfterSomeRound?: ObservationCheck;
 }
 
 /**
@@ -28,39 +28,48 @@ export interface Row {
  */
 const MIN_HEARTBEATS = 8;
 
-export function checkDuring({ stops, during }: Pick<Row, 'stops' | 'during'>, seen: ProbeObservations): void {
+export function checkDuring(
+  { stops, checkDuring: during }: Pick<Row, 'stops' | 'checkDuring'>,
+  probeObservations: ProbeObservations,
+): void {
   for (const node of NODES.filter((node) => node !== stops))
-    expect(seen.during(node, 'beat').length, `beats of ${node}`).toBeGreaterThanOrEqual(MIN_HEARTBEATS);
-  during(seen);
+    expect(probeObservations.during(node, 'beat').length, `beats of ${node}`).toBeGreaterThanOrEqual(
+      MIN_HEARTBEATS,
+    );
+  during(probeObservations);
 }
 
 /** Also checks that every link works again, so that the next row starts on a healthy system. */
-export function checkAfter({ after }: Row, seen: ProbeObservations): void {
+export function checkAfter({ checkAfter: after }: Row, probeObservations: ProbeObservations): void {
   for (const to of NODES)
     for (const from of NODES.filter((node) => node !== to))
-      expect(receivedMessages(seen, 'after', from, to), `${from} reaches ${to} again`).not.toEqual([]);
-  expect(seen.after('n1', 'put'), 'clients reach n1 again').not.toEqual([]);
-  after?.(seen);
+      expect(
+        receivedMessages(probeObservations, 'after', from, to),
+        `${from} reaches ${to} again`,
+      ).not.toEqual([]);
+  expect(probeObservations.after('n1', 'put'), 'clients reach n1 again').not.toEqual([]);
+  after?.(probeObservations);
 }
 
 /** Returns what `to` received from `from`: lines on a TCP stream for programs, and messages for other systems. */
 export function receivedMessages(
-  seen: ProbeObservations,
-  when: 'during' | 'since' | 'after',
+  probeObservations: ProbeObservations,
+  phase: 'during' | 'since' | 'after',
   from: string,
   to: string,
 ): readonly Observation[] {
-  return seen[when](to, seen.host.runs === 'programs' ? 'line' : 'message', from);
+  return probeObservations[phase](to, probeObservations.host.runs === 'programs' ? 'line' : 'message', from);
 }
 
-export const distinctResults = (seen: readonly Observation[]): unknown[] => [
-  ...new Set(seen.map(({ result }) => result)),
+export const distinctResults = (observations: readonly Observation[]): unknown[] => [
+  ...new Set(observations.map(({ result }) => result)),
 ];
-export const observedValues = (seen: readonly Observation[]): number[] => seen.map(({ value }) => value!);
-export const observedDurations = (seen: readonly Observation[]): number[] =>
-  seen.map(({ began, ended }) => ended - began);
+export const observedValues = (observations: readonly Observation[]): number[] =>
+  observations.map(({ value }) => value!);
+export const observedDurations = (observations: readonly Observation[]): number[] =>
+  observations.map(({ began, ended }) => ended - began);
 
-export function expectAtLeast(numbers: readonly number[], least: number): void {
+export function expectAtLeast(numbers: readonly number[], minimum: number): void {
   expect(numbers).not.toEqual([]);
-  expect(Math.min(...numbers)).toBeGreaterThanOrEqual(least);
+  expect(Math.min(...numbers)).toBeGreaterThanOrEqual(minimum);
 }

@@ -26,7 +26,7 @@ const POLL_OPTIONS = { timeout: 60_000, interval: 200 };
 /** Virtual time in ms: the duration of each fault, and of the pause after it. */
 const FAULT_DURATION_MS = 1500;
 const PREPARATION_MS = 100;
-const UNBOUNDED_WINDOW = { stopping: Infinity, stopped: Infinity, next: Infinity };
+const UNBOUNDED_WINDOW = { stoppingAt: Infinity, stoppedAt: Infinity, nextRequestedAt: Infinity };
 
 export interface TableRun {
   /** The error of each row that failed. */
@@ -54,7 +54,7 @@ async function retryRow(
     for (let index = 0; ; index++) {
       const seen = await round(index);
       try {
-        row.once?.(seen);
+        row.checkAfterSomeRound?.(seen);
         return undefined;
       } catch (error) {
         if (index + 1 === rounds) throw error;
@@ -82,9 +82,12 @@ async function runInRealTime(probe: ProbeRun, rows: readonly Row[]): Promise<Tab
     signal: stop.signal,
     onEvent: (event) =>
       event.kind === 'fault' && event.op.type !== 'invoke' && steps.push({ op: event.op, at: monotonicMs() }),
-    live: { onHandle: (handle) => onHandle(handle) },
+    liveControl: { onHandle: (handle) => onHandle(handle) },
   });
-  const until = (window: FaultWindow, check: (seen: ProbeObservations) => void): Promise<ProbeObservations> =>
+  const until = (
+    window: FaultWindow,
+    check: (probeObservations: ProbeObservations) => void,
+  ): Promise<ProbeObservations> =>
     vi.waitFor(() => {
       const seen = observationsInWindow(window, hosts[probe.host], probe.observations(), probe.history());
       check(seen);
@@ -95,25 +98,25 @@ async function runInRealTime(probe: ProbeRun, rows: readonly Row[]): Promise<Tab
   async function apply(
     handle: RunHandle,
     entry: FaultEntry,
-    check?: (seen: ProbeObservations) => void,
+    check?: (probeObservations: ProbeObservations) => void,
   ): Promise<FaultWindow> {
-    const requested = monotonicMs();
+    const requestedAt = monotonicMs();
     await vi.waitUntil(() => handle.startFault(resolved(entry)), POLL_OPTIONS);
-    const { op: start, at: started } = await nextStep();
+    const { op: start, at: startedAt } = await nextStep();
     expect(start).toMatchObject({ type: 'ok' });
-    const active: FaultWindow = { ...UNBOUNDED_WINDOW, requested, started, ops: [start.index, Infinity] };
+    const active: FaultWindow = { ...UNBOUNDED_WINDOW, requestedAt, startedAt, ops: [start.index, Infinity] };
     const failure =
       check &&
       (await until(active, check).then(
         () => undefined,
         (error: unknown) => error,
       ));
-    const stopping = monotonicMs();
+    const stoppingAt = monotonicMs();
     handle.healFault();
-    const { op: end, at: stopped } = await nextStep();
+    const { op: end, at: stoppedAt } = await nextStep();
     if (failure !== undefined) throw failure;
     expect(end).toMatchObject({ value: { observed: true } });
-    return { ...active, stopping, stopped };
+    return { ...active, stoppingAt, stoppedAt };
   }
 
   try {
@@ -121,9 +124,9 @@ async function runInRealTime(probe: ProbeRun, rows: readonly Row[]): Promise<Tab
       handed,
       running.then(() => Promise.reject(new Error('the run ended'))),
     ]);
-    const started = monotonicMs();
+    const startedAt = monotonicMs();
     const control = await until(
-      { ...UNBOUNDED_WINDOW, requested: started, started, ops: [0, Infinity] },
+      { ...UNBOUNDED_WINDOW, requestedAt: startedAt, startedAt, ops: [0, Infinity] },
       checkControl,
     );
     const errors = new Map<Row, unknown>();
@@ -145,12 +148,18 @@ async function runInRealTime(probe: ProbeRun, rows: readonly Row[]): Promise<Tab
 /**
  * Checks the control period, which has no fault: the system must be healthy for as long as the shortest fault lasts.
  */
-function checkControl(seen: ProbeObservations): void {
-  checkDuring({ during: () => expect(seen.completions.some(({ type }) => type === 'ok')).toBe(true) }, seen);
-  expect(receivedMessages(seen, 'during', 'n1', 'n2')).not.toEqual([]);
+function checkControl(probeObservations: ProbeObservations): void {
+  checkDuring(
+    { checkDuring: () => expect(probeObservations.completions.some(({ type }) => type === 'ok')).toBe(true) },
+    probeObservations,
+  );
+  expect(receivedMessages(probeObservations, 'during', 'n1', 'n2')).not.toEqual([]);
   // On a busy machine, everything may be slow for a while.
-  const syncs = seen.during('n1', 'sync');
-  for (const timed of [receivedMessages(seen, 'during', 'n1', 'n2'), ...(syncs.length > 0 ? [syncs] : [])])
+  const syncs = probeObservations.during('n1', 'sync');
+  for (const timed of [
+    receivedMessages(probeObservations, 'during', 'n1', 'n2'),
+    ...(syncs.length > 0 ? [syncs] : []),
+  ])
     expect(Math.min(...observedDurations(timed))).toBeLessThan(70);
 }
 
@@ -163,8 +172,8 @@ async function runInVirtualTime(probe: ProbeRun, rows: readonly Row[]): Promise<
     time += 2 * duration;
     return nemesis.length - 1;
   };
-  const rounds = rows.map(({ prepare, entry, once }) =>
-    Array.from({ length: once ? VIRTUAL_ROUNDS : 1 }, () => {
+  const rounds = rows.map(({ prepare, entry, checkAfterSomeRound }) =>
+    Array.from({ length: checkAfterSomeRound ? VIRTUAL_ROUNDS : 1 }, () => {
       if (prepare !== undefined) schedule(prepare, PREPARATION_MS);
       return schedule(entry, FAULT_DURATION_MS);
     }),
@@ -176,7 +185,7 @@ async function runInVirtualTime(probe: ProbeRun, rows: readonly Row[]): Promise<
   const earliest = (op: Op | undefined): number => (op ? origin.min + op.time / 1e6 : Infinity);
   const latest = (op: Op): number => origin.max + op.time / 1e6;
   const stepsOf = (lane: number): Op[] => history.filter((op) => op.process === `nemesis-${lane}`);
-  const see = (window: FaultWindow): ProbeObservations =>
+  const observationsOf = (window: FaultWindow): ProbeObservations =>
     observationsInWindow(window, hosts[probe.host], observations, history);
 
   const errors = new Map<Row, unknown>();
@@ -185,12 +194,12 @@ async function runInVirtualTime(probe: ProbeRun, rows: readonly Row[]): Promise<
       const lane = rounds[index]![round]!;
       const [request, start, stop, end] = stepsOf(lane) as [Op, Op, Op, Op];
       expect(end).toMatchObject({ value: { observed: true } });
-      const seen = see({
-        requested: earliest(request),
-        started: latest(start),
-        stopping: earliest(stop),
-        stopped: latest(end),
-        next: earliest(stepsOf(lane + 1)[0]),
+      const seen = observationsOf({
+        requestedAt: earliest(request),
+        startedAt: latest(start),
+        stoppingAt: earliest(stop),
+        stoppedAt: latest(end),
+        nextRequestedAt: earliest(stepsOf(lane + 1)[0]),
         ops: [start.index, stop.index],
       });
       checkDuring(row, seen);
@@ -201,12 +210,12 @@ async function runInVirtualTime(probe: ProbeRun, rows: readonly Row[]): Promise<
   }
   const first = stepsOf(0)[0]!;
   const [start, end] = [latest(history[0]!), earliest(first)];
-  const control = see({
-    requested: start,
-    started: start,
-    stopping: end,
-    stopped: end,
-    next: end,
+  const control = observationsOf({
+    requestedAt: start,
+    startedAt: start,
+    stoppingAt: end,
+    stoppedAt: end,
+    nextRequestedAt: end,
     ops: [0, first.index],
   });
   checkControl(control);

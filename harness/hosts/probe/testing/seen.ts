@@ -8,14 +8,14 @@ import type { Observation } from './probe-run.ts';
 
 /** The times of one fault on the probe's clock, in ms. A time that has not come yet is `Infinity`. */
 export interface FaultWindow {
-  readonly requested: number;
-  /** The fault is certainly active from `started` to `stopping`. */
-  readonly started: number;
-  readonly stopping: number;
-  readonly stopped: number;
+  readonly requestedAt: number;
+  /** The fault is certainly active from `startedAt` to `stoppingAt`. */
+  readonly startedAt: number;
+  readonly stoppingAt: number;
+  readonly stoppedAt: number;
   /** When the next fault is requested. */
-  readonly next: number;
-  /** `started` and `stopping` as indexes in the history. */
+  readonly nextRequestedAt: number;
+  /** `startedAt` and `stoppingAt` as indexes in the history. */
   readonly ops: readonly [number, number];
 }
 
@@ -36,19 +36,19 @@ export interface ProbeObservations {
 }
 
 export function observationsInWindow(
-  { requested, started, stopping, stopped, next, ops: [first, last] }: FaultWindow,
+  { requestedAt, startedAt, stoppingAt, stoppedAt, nextRequestedAt, ops: [first, last] }: FaultWindow,
   host: HostDefinition,
   observations: readonly Observation[],
   history: readonly Op[],
 ): ProbeObservations {
   const select =
-    (isInTime: (seen: Observation) => boolean): SelectObservations =>
+    (isInTime: (observation: Observation) => boolean): SelectObservations =>
     (node, kind, peer) =>
       observations.filter(
         (seen) => isInTime(seen) && seen.node === node && seen.kind === kind && seen.peer === peer,
       );
   // A message to a node whose clock is set back seems to end before it began.
-  const between = (from: number, to: number): SelectObservations =>
+  const selectBetween = (from: number, to: number): SelectObservations =>
     select(({ began, ended }) => Math.min(began, ended) > from && Math.max(began, ended) < to);
   const puts = history.filter(({ f, index }) => f === 'put' && index > first && index < last);
   const completions = puts
@@ -56,10 +56,10 @@ export function observationsInWindow(
     .flatMap((op) => puts.find(({ process, index }) => process === op.process && index > op.index) ?? []);
   return {
     host,
-    before: select(({ ended }) => ended < requested),
-    during: between(started, stopping),
-    since: select(({ ended }) => ended >= requested && ended < next),
-    after: between(stopped, next),
+    before: select(({ ended }) => ended < requestedAt),
+    during: selectBetween(startedAt, stoppingAt),
+    since: select(({ ended }) => ended >= requestedAt && ended < nextRequestedAt),
+    after: selectBetween(stoppedAt, nextRequestedAt),
     completions: completions.filter(({ node = 'n1' }) => node === 'n1'),
   };
 }

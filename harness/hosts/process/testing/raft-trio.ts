@@ -19,7 +19,7 @@ export interface RaftTrio {
   /** Writes `count` values, each under its own key. */
   write(count: number): Promise<void>;
   /** Resolves when every node has applied `count` entries. A write needs only a majority. */
-  replicated(count: number): Promise<void>;
+  waitForReplication(count: number): Promise<void>;
 }
 
 /** Call once per test file. The members of the result refer to the currently running test. */
@@ -62,7 +62,7 @@ export function raftTrio(): RaftTrio {
       return events;
     },
     invoke,
-    async replicated(count) {
+    async waitForReplication(count) {
       for (const node of host.nodes)
         await expect.poll(async () => (await host.status(node))?.applied).toBeGreaterThanOrEqual(count);
     },

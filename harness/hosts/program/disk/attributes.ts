@@ -26,7 +26,7 @@ export interface Attributes {
 }
 
 export function statOf(inodes: Inodes, inode: Inode): BigIntStats {
-  const [file] = inode.open;
+  const [file] = inode.openDescriptors;
   const stat =
     file === undefined ? lstatSync(inodes.path(inode), { bigint: true }) : fstatSync(file, { bigint: true });
   if (inode.type !== undefined) stat.mode = (stat.mode & 0o7777n) | inode.type;
@@ -39,7 +39,7 @@ export function setAttributes(
   { mode, uid, gid, atime, mtime }: Attributes,
 ): void {
   const path = inodes.path(inode);
-  const [file] = inode.open;
+  const [file] = inode.openDescriptors;
   if (uid !== undefined || gid !== undefined) {
     const now = statOf(inodes, inode);
     const owner = [uid ?? Number(now.uid), gid ?? Number(now.gid)] as const;

@@ -6,7 +6,7 @@ import type { FlippedBit } from './flip.ts';
 
 export interface DiskCalls {
   /** Sets the disk fault. Responds once all earlier failures have been returned to the program. */
-  trouble(trouble: DiskFault | null): void;
+  trouble(diskFault: DiskFault | null): void;
   counters(): DiskCounters;
   /** Makes all current data durable. Used at the end of setup. */
   settle(): void;
@@ -22,5 +22,5 @@ export interface DiskCalls {
   /** Ends one wait and resumes its suspended operation. With null, resumes all suspended operations. */
   release(id: number | null): void;
   trace(): FileTrace;
-  flip(where: number): FlippedBit | undefined;
+  flip(relativePosition: number): FlippedBit | undefined;
 }

@@ -32,7 +32,7 @@ const gate = new OperationGate();
 const requests = new Requests({ files, health: diskHealth, gate, root: '.', send });
 
 const { ready, refuse } = serveHost<DiskCalls>({
-  trouble: (trouble) => diskHealth.setFault(trouble),
+  trouble: (diskFault) => diskHealth.setFault(diskFault),
   counters: () => diskHealth.counters,
   settle() {
     files.makeDurable();
@@ -55,7 +55,7 @@ const { ready, refuse } = serveHost<DiskCalls>({
   watch: (id, moment) => gate.watch(id, moment),
   release: (id) => (id === null ? gate.releaseAll(false) : gate.release(id)),
   trace: () => gate.trace,
-  flip: (where) => flipStoredBit('.', where),
+  flip: (relativePosition) => flipStoredBit('.', relativePosition),
 });
 
 const ownerOptions = `user_id=${process.getuid?.()},group_id=${process.getgid?.()}`;

@@ -7,7 +7,7 @@ import type { ScheduledFault } from '../../../../nemesis/recorded.ts';
  * The duration of a sync in ms if a fault is triggered by replies: long enough for a premature reply to overtake the
  * sync.
  */
-const SYNC_LATENCY = 20;
+const SYNC_LATENCY_MS = 20;
 
 export interface DiskPlan {
   /** Whether data folders get a FUSE disk. */
@@ -20,9 +20,9 @@ export interface DiskPlan {
 }
 
 export function plannedMoments(planned: readonly (NemesisEntry | ScheduledFault)[]): Moment[] {
-  return planned.flatMap((each) => {
-    if ('effect' in each) return each.on ?? [];
-    return each.timing.kind === 'moment' ? each.timing.moment : [];
+  return planned.flatMap((entry) => {
+    if ('effect' in entry) return entry.on ?? [];
+    return entry.timing.kind === 'moment' ? entry.timing.moment : [];
   });
 }
 
@@ -34,14 +34,14 @@ export function diskPlanOf(
   planned: readonly (NemesisEntry | ScheduledFault)[],
   traceFiles = false,
 ): DiskPlan {
-  const faults = planned.map((each) => ('effect' in each ? each.effect : each));
+  const faults = planned.map((entry) => ('effect' in entry ? entry.effect : entry));
   const moments = plannedMoments(planned);
   const hasDiskFaults = faults.some(({ fault }) => fault === 'disk' || fault === 'flip');
-  const losses = faults.flatMap((each) => (each.fault === 'power-loss' ? [each.loses] : []));
+  const losses = faults.flatMap((entry) => (entry.fault === 'power-loss' ? [entry.loses] : []));
   return {
     areMounted: traceFiles || hasDiskFaults || losses.length > 0 || moments.some(isFileMoment),
     logsNames: losses.includes('names') || losses.includes('folders'),
-    syncLatency: moments.some(({ operation }) => operation === 'reply') ? SYNC_LATENCY : 0,
+    syncLatency: moments.some(({ operation }) => operation === 'reply') ? SYNC_LATENCY_MS : 0,
     isCrashPowerLoss: hasDiskFaults && losses.length === 0,
   };
 }

@@ -34,7 +34,7 @@ describe.runIf(canMount)('a mounted disk', () => {
     folder = mkdtempSync(join(tmpdir(), 'faultline-disk-'));
     writeFileSync(`${folder}/before`, 'there before');
     sandbox = await TestSandbox.open();
-    disk = await Disk.mount(folder, { within: sandbox.commandPrefix });
+    disk = await Disk.mount(folder, { commandPrefix: sandbox.commandPrefix });
   });
   afterEach(async () => {
     await sandbox.close();
@@ -54,9 +54,9 @@ describe.runIf(canMount)('a mounted disk', () => {
       );
       const large = 'head -c 5000000 /dev/urandom > large; cp large copy; cmp large copy; stat -c %s copy';
       expect(await run(large)).toBe('5000000\n');
-      const many =
+      const manyFilesScript =
         'mkdir many; cd many; for i in $(seq 1500); do : > file-$i; done; ls | wc -l; rm *; ls | wc -l';
-      expect(await run(many)).toBe('1500\n0\n');
+      expect(await run(manyFilesScript)).toBe('1500\n0\n');
       // The files are stored in the backing folder.
       expect(readFileSync(`${folder}/d/c`, 'utf8')).toBe('one\n');
     },
@@ -115,10 +115,12 @@ print(open('mapped', 'rb').read()[4095:4100])`;
     'a mounted disk can block a program before and after the operation %s',
     async ([operation, file, ...states]) => {
       await run('rm before');
-      const watches = (['before', 'after'] as const).map((when) => disk.watch({ when, operation, file }));
+      const watches = (['before', 'after'] as const).map((phase) =>
+        disk.watch({ when: phase, operation, file }),
+      );
       const finished = run('printf x > a; sync a; mv a b; rm b; echo done');
-      for (const [index, { reached, release }] of watches.entries()) {
-        expect(await reached).toMatchObject({ operation, file });
+      for (const [index, { whenReached, release }] of watches.entries()) {
+        expect(await whenReached).toMatchObject({ operation, file });
         const stored = readdirSync(folder).map(
           (name) => `${name}:${readFileSync(join(folder, name), 'utf8')}`,
         );
@@ -132,10 +134,10 @@ print(open('mapped', 'rb').read()[4095:4100])`;
   test.for([
     ['before', ''],
     ['after', 'x'],
-  ] as const)('a power loss %s a sync leaves the file content "%s"', async ([when, left]) => {
-    const { reached } = disk.watch({ when, operation: 'sync' });
+  ] as const)('a power loss %s a sync leaves the file content "%s"', async ([phase, left]) => {
+    const { whenReached } = disk.watch({ when: phase, operation: 'sync' });
     const ended = fails('printf x > a; sync a; printf y >> a');
-    await reached;
+    await whenReached;
     await disk.powerOff();
     await ended;
     expect(readFileSync(`${folder}/a`, 'utf8')).toBe(left);
@@ -206,6 +208,6 @@ print(open('mapped', 'rb').read()[4095:4100])`;
 });
 
 test('the disk fault tests are skipped only on a machine that cannot run disk faults', async () => {
-  const { works, can } = await trySandbox();
-  expect(works && canMount).toBe(works && can.includes('disks'));
+  const { isSupported, capabilities } = await trySandbox();
+  expect(isSupported && canMount).toBe(isSupported && capabilities.includes('disks'));
 });

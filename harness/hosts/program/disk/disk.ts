@@ -23,12 +23,12 @@ export interface DiskOptions {
   /** The duration of a sync on a healthy disk, in ms. Defaults to 0. */
   readonly syncLatency?: number;
   /** Arguments to put before the command that mounts the disk. */
-  readonly within?: readonly string[];
+  readonly commandPrefix?: readonly string[];
 }
 
 interface OperationWatch {
   /** Resolves with the file operation that the disk has suspended, or with null if the wait or the disk ends first. */
-  readonly reached: Promise<FileOperation | null>;
+  readonly whenReached: Promise<FileOperation | null>;
   /** Ends the wait, and resumes the suspended operation. Never rejects. */
   readonly release: () => Promise<void>;
 }
@@ -47,7 +47,7 @@ export class Disk {
   /** Mounts the disk over `folder`, which remains the backing store. */
   static async mount(
     folder: string,
-    { logsNames = false, syncLatency = 0, within = [] }: DiskOptions = {},
+    { logsNames = false, syncLatency = 0, commandPrefix = [] }: DiskOptions = {},
   ): Promise<Disk> {
     try {
       closeSync(openSync(FUSE_DEVICE, 'r+'));
@@ -59,7 +59,7 @@ export class Disk {
     }
     const main = fileURLToPath(builtModule(import.meta.url, 'disk-main'));
     const command = [
-      ...within,
+      ...commandPrefix,
       process.execPath,
       main,
       folder,
@@ -70,8 +70,8 @@ export class Disk {
   }
 
   /** Sets the disk fault. Resolves when all earlier failures have been returned to the program. */
-  async trouble(trouble: DiskFault | null): Promise<void> {
-    await this.#helper.call('trouble', trouble);
+  async trouble(diskFault: DiskFault | null): Promise<void> {
+    await this.#helper.call('trouble', diskFault);
   }
 
   counters(): Promise<DiskCounters> {
@@ -104,8 +104,8 @@ export class Disk {
   }
 
   /** Flips one bit of the stored data. The program must be down, and sees the flipped bit after `powerOn`. */
-  flip(where: number): Promise<FlippedBit | undefined> {
-    return this.#helper.call('flip', where);
+  flip(relativePosition: number): Promise<FlippedBit | undefined> {
+    return this.#helper.call('flip', relativePosition);
   }
 
   /**
@@ -115,7 +115,7 @@ export class Disk {
   watch(moment: Moment): OperationWatch {
     const id = this.#nextWatch++;
     return {
-      reached: this.#helper.call('watch', id, moment).catch(() => null),
+      whenReached: this.#helper.call('watch', id, moment).catch(() => null),
       release: async () => void (await this.#helper.call('release', id).catch(() => null)),
     };
   }

@@ -62,9 +62,11 @@ export class Durability {
     const inodes = this.#inodes;
     const random = randomStream(seed, 'power-loss');
     const survivors = survivingPageSelector(loses, random);
-    const { earliestPosition: earliest, latest, undo } = this.names.chooseLoss(loses, random);
+    const { earliestPosition, latest, undo } = this.names.chooseLoss(loses, random);
     const cut =
-      loses === 'unsynced' || earliest === latest ? earliest : earliest + random.int(latest - earliest + 1);
+      loses === 'unsynced' || earliestPosition === latest
+        ? earliestPosition
+        : earliestPosition + random.int(latest - earliestPosition + 1);
     const lost = [...this.#unsyncedInodes]
       .filter((inode) => inodes.isReachable(inode))
       .map((inode) => ({
@@ -76,7 +78,7 @@ export class Durability {
     this.names.clear();
     const files = lost
       .filter(({ inode, bytes }) => bytes > 0 && inode.names.length > 0)
-      .map(({ inode, bytes }) => ({ file: inodes.relative(inodes.path(inode)), bytes }));
+      .map(({ inode, bytes }) => ({ file: inodes.relativePath(inodes.path(inode)), bytes }));
     return { files, names };
   }
 

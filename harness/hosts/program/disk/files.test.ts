@@ -21,8 +21,8 @@ const owner = { uid: process.getuid!(), gid: process.getgid!() };
 
 /** The model of one file, shared by all its hard links. */
 interface FileModel {
-  current: Buffer;
-  synced: Buffer;
+  currentContent: Buffer;
+  syncedContent: Buffer;
   /** The resizes since the last sync was requested, with their positions among those of all files. */
   resizes: { readonly position: number; readonly size: number }[];
   /** The number of syncs requested, followed by the number of the latest sync that succeeded. */
@@ -73,24 +73,24 @@ function checkAgainstModel(steps: readonly Step[], root: string): void {
   let fill = 0;
   let [next, committed] = [0, 0];
 
-  const idOf = (of: string): number => files.folders.lookup(ROOT_INODE, of).id;
-  const fileOf = (of: string): FileModel => {
-    const known = model.get(of);
-    if (known !== undefined) return known;
-    files.close(files.create(ROOT_INODE, of, 0o600, true, owner).handle);
+  const idOf = (fileName: string): number => files.folders.lookup(ROOT_INODE, fileName).id;
+  const fileOf = (fileName: string): FileModel => {
+    const existing = model.get(fileName);
+    if (existing !== undefined) return existing;
+    files.close(files.create(ROOT_INODE, fileName, 0o600, true, owner).handle);
     committed = next;
-    const made = {
-      current: Buffer.alloc(0),
-      synced: Buffer.alloc(0),
+    const newFile = {
+      currentContent: Buffer.alloc(0),
+      syncedContent: Buffer.alloc(0),
       resizes: [],
       requestedSyncs: 0,
       lastSuccessfulSync: 0,
     };
-    model.set(of, made);
-    return made;
+    model.set(fileName, newFile);
+    return newFile;
   };
-  const withHandle = (of: string, use: (handle: number) => void): void => {
-    const handle = files.open(idOf(of), true);
+  const withHandle = (fileName: string, use: (handle: number) => void): void => {
+    const handle = files.open(idOf(fileName), true);
     use(handle);
     files.close(handle);
   };
@@ -101,61 +101,68 @@ function checkAgainstModel(steps: readonly Step[], root: string): void {
     files.refresh();
     pending = [];
     for (const file of new Set(model.values())) {
-      const kept = file.resizes.splice(0).filter(({ position }) => position < committed);
-      file.current = file.synced = kept.reduce((bytes, { size }) => resized(bytes, size), file.synced);
+      const committedResizes = file.resizes.splice(0).filter(({ position }) => position < committed);
+      file.currentContent = file.syncedContent = committedResizes.reduce(
+        (bytes, { size }) => resized(bytes, size),
+        file.syncedContent,
+      );
     }
     expect(readdirSync(root).sort()).toEqual([...model.keys()].sort());
-    for (const [of, { current }] of model)
-      expect(readFileSync(`${root}/${of}`).equals(current), of).toBe(true);
+    for (const [fileName, { currentContent }] of model)
+      expect(readFileSync(`${root}/${fileName}`).equals(currentContent), fileName).toBe(true);
   };
 
-  for (const taken of steps) {
-    if (taken.do === 'write') {
-      const file = fileOf(taken.name);
-      const bytes = Buffer.alloc(taken.length, ++fill % 255);
-      withHandle(taken.name, (handle) => files.write(handle, taken.at, bytes));
-      if (taken.length === 0) continue;
-      file.current = Buffer.concat([
-        resized(file.current, Math.max(file.current.length, taken.at + taken.length)),
+  for (const step of steps) {
+    if (step.do === 'write') {
+      const file = fileOf(step.name);
+      const bytes = Buffer.alloc(step.length, ++fill % 255);
+      withHandle(step.name, (handle) => files.write(handle, step.at, bytes));
+      if (step.length === 0) continue;
+      file.currentContent = Buffer.concat([
+        resized(file.currentContent, Math.max(file.currentContent.length, step.at + step.length)),
       ]);
-      bytes.copy(file.current, taken.at);
-    } else if (taken.do === 'truncate') {
-      const file = fileOf(taken.name);
+      bytes.copy(file.currentContent, step.at);
+    } else if (step.do === 'truncate') {
+      const file = fileOf(step.name);
       if (file.resizes.filter(({ position }) => position >= committed).length >= 7) continue; // stay below the log's limit
-      files.changeAttributes(idOf(taken.name), { size: taken.size });
-      if (taken.size !== file.current.length) file.resizes.push({ position: next++, size: taken.size });
-      file.current = resized(file.current, taken.size);
-    } else if (taken.do === 'ask') {
-      const file = fileOf(taken.name);
-      const [now, number, position] = [file.current, ++file.requestedSyncs, next];
-      withHandle(taken.name, (handle) => {
+      files.changeAttributes(idOf(step.name), { size: step.size });
+      if (step.size !== file.currentContent.length) file.resizes.push({ position: next++, size: step.size });
+      file.currentContent = resized(file.currentContent, step.size);
+    } else if (step.do === 'ask') {
+      const file = fileOf(step.name);
+      const [now, number, position] = [file.currentContent, ++file.requestedSyncs, next];
+      withHandle(step.name, (handle) => {
         const succeed = files.sync(handle);
         pending.push(() => {
           succeed();
           committed = Math.max(committed, position);
           file.resizes = file.resizes.filter((resize) => resize.position >= position);
-          if (number > file.lastSuccessfulSync) [file.synced, file.lastSuccessfulSync] = [now, number];
+          if (number > file.lastSuccessfulSync) [file.syncedContent, file.lastSuccessfulSync] = [now, number];
         });
       });
-    } else if (taken.do === 'answer') {
+    } else if (step.do === 'answer') {
       // Complete the pending syncs in any order. Those still pending at the end count as failed.
-      pending.splice(taken.which, 1).forEach((succeed) => succeed());
-    } else if (taken.do === 'rename' || taken.do === 'link') {
-      const file = fileOf(taken.name);
-      if (taken.do === 'link' && model.has(taken.to)) continue;
-      if (taken.do === 'link') files.folders.link(idOf(taken.name), ROOT_INODE, taken.to);
-      else files.folders.rename(ROOT_INODE, taken.name, ROOT_INODE, taken.to, true);
-      if (model.get(taken.to) !== file) committed = next;
-      if (taken.do === 'rename' && model.get(taken.to) !== file) model.delete(taken.name);
-      model.set(taken.to, file);
-    } else if (taken.do === 'unlink') {
-      if (!model.delete(taken.name)) continue;
-      files.folders.unlink(ROOT_INODE, taken.name);
+      pending.splice(step.which, 1).forEach((succeed) => succeed());
+    } else if (step.do === 'rename' || step.do === 'link') {
+      const file = fileOf(step.name);
+      if (step.do === 'link' && model.has(step.to)) continue;
+      if (step.do === 'link') files.folders.link(idOf(step.name), ROOT_INODE, step.to);
+      else files.folders.rename(ROOT_INODE, step.name, ROOT_INODE, step.to, true);
+      if (model.get(step.to) !== file) committed = next;
+      if (step.do === 'rename' && model.get(step.to) !== file) model.delete(step.name);
+      model.set(step.to, file);
+    } else if (step.do === 'unlink') {
+      if (!model.delete(step.name)) continue;
+      files.folders.unlink(ROOT_INODE, step.name);
       committed = next;
-    } else if (taken.do === 'settle') {
+    } else if (step.do === 'settle') {
       files.makeDurable();
       for (const file of model.values())
-        [file.synced, file.lastSuccessfulSync, file.resizes] = [file.current, file.requestedSyncs, []];
+        [file.syncedContent, file.lastSuccessfulSync, file.resizes] = [
+          file.currentContent,
+          file.requestedSyncs,
+          [],
+        ];
       committed = next;
     } else lose();
   }
@@ -176,8 +183,8 @@ describe('after a power loss', () => {
 });
 
 describe('a file', () => {
-  const make = (files: Files, of: string, text: string, mode = 0o600): number => {
-    const { handle } = files.create(ROOT_INODE, of, mode, true, owner);
+  const make = (files: Files, fileName: string, text: string, mode = 0o600): number => {
+    const { handle } = files.create(ROOT_INODE, fileName, mode, true, owner);
     files.write(handle, 0, Buffer.from(text));
     return handle;
   };
@@ -221,7 +228,7 @@ describe('a file', () => {
 
   test('a rename without replacement fails with EEXIST and keeps the target', () => {
     const files = new Files(root);
-    for (const of of ['a', 'b']) files.close(make(files, of, of));
+    for (const fileName of ['a', 'b']) files.close(make(files, fileName, fileName));
     expect(() => files.folders.rename(ROOT_INODE, 'a', ROOT_INODE, 'b', false)).toThrow('EEXIST');
     expect(readFileSync(`${root}/b`, 'utf8')).toBe('b');
   });

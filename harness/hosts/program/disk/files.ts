@@ -18,7 +18,7 @@ import { Folders, type FolderEntry } from './folders.ts';
 import { Inodes, type Inode } from './inodes.ts';
 import { Journal } from './journal.ts';
 import type { UndoneChanges } from './losses.ts';
-import { dataPages, PAGE, ZERO_PAGE, type Range } from './pages.ts';
+import { dataPages, PAGE_BYTES, ZERO_PAGE, type Range } from './pages.ts';
 
 export interface AttributeChanges extends Attributes {
   readonly size?: number | undefined;
@@ -36,7 +36,7 @@ export class Files {
   readonly #inodes: Inodes;
   readonly #durability: Durability;
   /** Open files by handle. A handle is the backing file descriptor. */
-  readonly #open = new Map<number, Inode>();
+  readonly #openFiles = new Map<number, Inode>();
 
   constructor(root: string, { logsNames = false } = {}) {
     const journal = new Journal();
@@ -69,7 +69,7 @@ export class Files {
 
   create(folder: number, name: string, mode: number, isNew: boolean, owner: FileOwner): OpenedEntry {
     const path = this.#inodes.pathOf(this.#inodes.get(folder), name);
-    const exists = this.folders.has(folder, name);
+    const exists = this.folders.hasEntry(folder, name);
     const file = openSync(path, O_CREAT | O_RDWR | (isNew ? O_EXCL : 0), mode);
     const entry = exists
       ? this.folders.lookup(folder, name)
@@ -93,11 +93,11 @@ export class Files {
   }
 
   close(handle: number): void {
-    const inode = this.#open.get(handle);
+    const inode = this.#openFiles.get(handle);
     if (inode === undefined) return;
-    this.#open.delete(handle);
-    inode.open.delete(handle);
-    if (inode.open.size === 0 && inode.names.length === 0 && fstatSync(handle).nlink === 0) {
+    this.#openFiles.delete(handle);
+    inode.openDescriptors.delete(handle);
+    if (inode.openDescriptors.size === 0 && inode.names.length === 0 && fstatSync(handle).nlink === 0) {
       this.#inodes.markRemoved(inode);
       this.#durability.discard(inode);
     }
@@ -105,8 +105,8 @@ export class Files {
   }
 
   read(handle: number, offset: number, size: number): Buffer {
-    const out = Buffer.allocUnsafe(size);
-    return out.subarray(0, readSync(handle, out, 0, size, offset));
+    const buffer = Buffer.allocUnsafe(size);
+    return buffer.subarray(0, readSync(handle, buffer, 0, size, offset));
   }
 
   write(handle: number, offset: number, bytes: Uint8Array): number {
@@ -179,13 +179,13 @@ export class Files {
   }
 
   #registerHandle(inode: Inode, file: number): number {
-    inode.open.add(file);
-    this.#open.set(file, inode);
+    inode.openDescriptors.add(file);
+    this.#openFiles.set(file, inode);
     return file;
   }
 
   #inodeOfHandle(handle: number): Inode {
-    return this.#open.get(handle) ?? throwErrno('EBADF');
+    return this.#openFiles.get(handle) ?? throwErrno('EBADF');
   }
 
   #resize(inode: Inode, file: number, size: number, perform = (): void => ftruncateSync(file, size)): void {
@@ -198,7 +198,7 @@ export class Files {
 function writeZeros(file: number, { from, to: holeEnd }: Range): void {
   const to = Math.min(holeEnd, fstatSync(file).size);
   for (const page of dataPages(file, { from, to }).keys()) {
-    const start = Math.max(from, page * PAGE);
-    writeSync(file, ZERO_PAGE, 0, Math.min(to, (page + 1) * PAGE) - start, start);
+    const start = Math.max(from, page * PAGE_BYTES);
+    writeSync(file, ZERO_PAGE, 0, Math.min(to, (page + 1) * PAGE_BYTES) - start, start);
   }
 }

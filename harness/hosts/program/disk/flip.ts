@@ -13,10 +13,10 @@ export interface FlippedBit {
 const BLOCK_SIZE = 4096;
 
 /**
- * Flips the bit at fraction `where`, in [0, 1), of all files concatenated in path order. All-zero blocks are skipped,
+ * Flips the bit at fraction `relativePosition`, in [0, 1), of all files concatenated in path order. All-zero blocks are skipped,
  * because programs preallocate space that they never read. Returns undefined if there is no other data.
  */
-export function flipStoredBit(directory: string, where: number): FlippedBit | undefined {
+export function flipStoredBit(directory: string, relativePosition: number): FlippedBit | undefined {
   const files = readdirSync(directory, { recursive: true, withFileTypes: true })
     .filter((entry) => entry.isFile())
     .map((entry) => relative(directory, join(entry.parentPath, entry.name)))
@@ -25,7 +25,7 @@ export function flipStoredBit(directory: string, where: number): FlippedBit | un
     nonZeroBlocks(`${directory}/${file}`).map((block) => ({ file, ...block })),
   );
   const total = blocks.reduce((sum, { length }) => sum + length, 0);
-  const bit = Math.floor(where * total * 8);
+  const bit = Math.floor(relativePosition * total * 8);
   let byte = Math.floor(bit / 8);
   for (const { file, start, length } of blocks) {
     if (byte < length) {

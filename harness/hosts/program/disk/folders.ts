@@ -41,7 +41,7 @@ export class Folders {
     return { id: inode.id, stat };
   }
 
-  has(folder: number, name: string): boolean {
+  hasEntry(folder: number, name: string): boolean {
     return lstatSync(this.#path(folder, name), { throwIfNoEntry: false }) !== undefined;
   }
 
@@ -49,7 +49,9 @@ export class Folders {
   pathOf(id: number, name?: string): string | undefined {
     const inode = this.#inodes.get(id);
     if (id !== ROOT_INODE && inode.names.length === 0) return undefined;
-    return this.#inodes.relative(name === undefined ? this.#inodes.path(inode) : this.#path(id, name)) || '.';
+    return (
+      this.#inodes.relativePath(name === undefined ? this.#inodes.path(inode) : this.#path(id, name)) || '.'
+    );
   }
 
   list(id: number): readonly DirectoryEntry[] {
@@ -75,11 +77,11 @@ export class Folders {
     const type = mode & constants.S_IFMT;
     const isSpecial = type === constants.S_IFSOCK || type === constants.S_IFIFO;
     if (!isSpecial && type !== constants.S_IFREG) throwErrno('EPERM');
-    const made = this.createEntry(folder, name, owner, (path) =>
+    const createdEntry = this.createEntry(folder, name, owner, (path) =>
       closeSync(openSync(path, 'wx', mode & 0o7777)),
     );
-    if (!isSpecial) return made;
-    this.#inodes.get(made.id).type = BigInt(type);
+    if (!isSpecial) return createdEntry;
+    this.#inodes.get(createdEntry.id).type = BigInt(type);
     return this.lookup(folder, name);
   }
 
@@ -126,7 +128,9 @@ export class Folders {
     const source = { folder: this.#inodes.get(folder), name };
     const target = { folder: this.#inodes.get(toFolder), name: toName };
     const { inode } = this.#inodes.lookUpName(source.folder, name);
-    const replaced = this.has(toFolder, toName) ? this.#inodes.lookUpName(target.folder, toName) : undefined;
+    const replaced = this.hasEntry(toFolder, toName)
+      ? this.#inodes.lookUpName(target.folder, toName)
+      : undefined;
     if (replaced !== undefined && !mayReplace) throwErrno('EEXIST');
     if (replaced?.inode === inode) return; // both names are hard links to the same file, so the rename changes nothing
     const removal = this.#removeWithUndo(replaced && target, () =>
@@ -142,9 +146,9 @@ export class Folders {
     return this.#inodes.pathOf(this.#inodes.get(folder), name);
   }
 
-  /** Calls `remove`, which unlinks or replaces the entry `place`. Returns the data needed to undo the removal. */
-  #removeWithUndo(place: DirectoryName | undefined, remove: () => void): PendingRemoval | undefined {
-    const removal = place && this.#durability.names.beforeRemoval(place);
+  /** Calls `remove`, which unlinks or replaces the entry `directoryName`. Returns the data needed to undo the removal. */
+  #removeWithUndo(directoryName: DirectoryName | undefined, remove: () => void): PendingRemoval | undefined {
+    const removal = directoryName && this.#durability.names.beforeRemoval(directoryName);
     try {
       remove();
     } catch (error) {

@@ -78,9 +78,9 @@ export class OperationGate {
   }
 
   /** Reports that an operation is about to start or has succeeded. Calls `proceed` now, or after the hold. */
-  onOperation(when: Moment['when'], operation: FileOperation, proceed: Continuation): void {
-    if (when === 'before') this.#tracer.add(operation, this.#time.now() - this.#traceStartTime);
-    const reached = [...this.#watches].filter(([, { matcher }]) => matcher.observe(when, operation));
+  onOperation(phase: Moment['when'], operation: FileOperation, proceed: Continuation): void {
+    if (phase === 'before') this.#tracer.add(operation, this.#time.now() - this.#traceStartTime);
+    const reached = [...this.#watches].filter(([, { matcher }]) => matcher.observe(phase, operation));
     if (reached.length === 0) return proceed(false);
     for (const [id, { resolve }] of reached) {
       this.#watches.delete(id);
@@ -89,6 +89,6 @@ export class OperationGate {
     }
     this.#queue.push(proceed);
     this.#cancelHoldTimeout?.();
-    this.#cancelHoldTimeout = this.#time.after(MAX_HOLD_MS, () => this.releaseAll(false));
+    this.#cancelHoldTimeout = this.#time.setTimer(MAX_HOLD_MS, () => this.releaseAll(false));
   }
 }

@@ -30,9 +30,9 @@ export class DiskHealth {
   }
 
   /** Sets the disk fault. Delayed syncs complete at once if the disk is no longer slow. */
-  setFault(trouble: DiskFault | null): void {
-    this.#fault = trouble;
-    if (trouble?.kind !== 'slow') this.#wakeWaiters(false);
+  setFault(diskFault: DiskFault | null): void {
+    this.#fault = diskFault;
+    if (diskFault?.kind !== 'slow') this.#wakeWaiters(false);
   }
 
   /** Switches the power. While it is off every request fails, including delayed syncs. */
@@ -63,15 +63,15 @@ export class DiskHealth {
    * delayed. On a full disk, a sync succeeds only if there is nothing to write (`isSynced`).
    */
   sync(isSynced: boolean, done: () => void, fail: (error: unknown) => void): void {
-    const trouble = this.#fault;
-    if (trouble?.kind === 'full' && isSynced) return done();
-    if (trouble?.kind === 'full') this.checkSpace();
+    const diskFault = this.#fault;
+    if (diskFault?.kind === 'full' && isSynced) return done();
+    if (diskFault?.kind === 'full') this.checkSpace();
     this.#addToCounters({
-      failed: trouble?.kind === 'fail' ? 1 : 0,
-      slowed: trouble?.kind === 'slow' ? 1 : 0,
+      failed: diskFault?.kind === 'fail' ? 1 : 0,
+      slowed: diskFault?.kind === 'slow' ? 1 : 0,
     });
-    if (trouble?.kind === 'fail') throwErrno('EIO');
-    const delay = this.#latency + (trouble?.kind === 'slow' ? trouble.delay : 0);
+    if (diskFault?.kind === 'fail') throwErrno('EIO');
+    const delay = this.#latency + (diskFault?.kind === 'slow' ? diskFault.delay : 0);
     if (delay === 0) return done();
     const wake = (isLost: boolean): void => {
       cancel();
@@ -79,7 +79,7 @@ export class DiskHealth {
       if (isLost) fail(new SystemError('EIO'));
       else done();
     };
-    const cancel = this.#time.after(delay, () => wake(false));
+    const cancel = this.#time.setTimer(delay, () => wake(false));
     this.#delayedSyncs.add(wake);
   }
 

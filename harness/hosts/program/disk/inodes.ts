@@ -12,12 +12,12 @@ export const ROOT_INODE = 1;
 export interface Inode {
   id: number;
   /** Inode number in the backing file system. */
-  backing: bigint;
+  backingInode: bigint;
   readonly names: { readonly folder: Inode; readonly name: string }[];
   /** Whether the file has lost its last name. */
   isRemoved: boolean;
   /** Open descriptors of the backing file. */
-  readonly open: Set<number>;
+  readonly openDescriptors: Set<number>;
   readonly undoLog: UndoLog;
   /** Type bits of the mode, for sockets and FIFOs, which are backed by an empty regular file. */
   type?: bigint;
@@ -45,8 +45,8 @@ export class Inodes {
   }
 
   /** Whether `path` can return a path. */
-  isReachable({ id, names, open }: Inode): boolean {
-    return id === ROOT_INODE || names.length > 0 || open.size > 0;
+  isReachable({ id, names, openDescriptors }: Inode): boolean {
+    return id === ROOT_INODE || names.length > 0 || openDescriptors.size > 0;
   }
 
   /** Calls `use` with a new writable descriptor, even if the file is read-only. */
@@ -69,7 +69,7 @@ export class Inodes {
     if (inode.id === ROOT_INODE) return this.#root;
     const [link] = inode.names;
     if (link !== undefined) return this.pathOf(link.folder, link.name);
-    const [file] = inode.open;
+    const [file] = inode.openDescriptors;
     return file === undefined ? throwErrno('ESTALE') : `/proc/self/fd/${file}`;
   }
 
@@ -78,17 +78,18 @@ export class Inodes {
   }
 
   /** Returns `path` relative to the root. */
-  relative(path: string): string {
+  relativePath(path: string): string {
     return path.slice(this.#root.length + 1);
   }
 
   /** Binds a removed inode to the backing file that was just restored under `name`. */
   rebind(inode: Inode, folder: Inode, name: string): void {
-    if (this.#byBackingInode.get(inode.backing) === inode) this.#byBackingInode.delete(inode.backing);
-    inode.backing = lstatSync(this.pathOf(folder, name), { bigint: true }).ino;
+    if (this.#byBackingInode.get(inode.backingInode) === inode)
+      this.#byBackingInode.delete(inode.backingInode);
+    inode.backingInode = lstatSync(this.pathOf(folder, name), { bigint: true }).ino;
     inode.names.push({ folder, name });
     inode.isRemoved = false;
-    this.#byBackingInode.set(inode.backing, inode);
+    this.#byBackingInode.set(inode.backingInode, inode);
     this.#byId.set(inode.id, inode);
   }
 
@@ -111,7 +112,8 @@ export class Inodes {
   }
 
   markRemoved(inode: Inode): void {
-    if (this.#byBackingInode.get(inode.backing) === inode) this.#byBackingInode.delete(inode.backing);
+    if (this.#byBackingInode.get(inode.backingInode) === inode)
+      this.#byBackingInode.delete(inode.backingInode);
     inode.isRemoved = true;
     inode.names.length = 0;
   }
@@ -119,7 +121,8 @@ export class Inodes {
   /** Handles the kernel's `forget`: drops the inode if it has no name and is not open. */
   forget(id: number): void {
     const inode = this.#byId.get(id);
-    if (inode?.names.length === 0 && inode.open.size === 0 && id !== ROOT_INODE) this.#byId.delete(id);
+    if (inode?.names.length === 0 && inode.openDescriptors.size === 0 && id !== ROOT_INODE)
+      this.#byId.delete(id);
   }
 
   /** Gives every file a new id, which invalidates the kernel's caches. */
@@ -133,17 +136,17 @@ export class Inodes {
     }
   }
 
-  add(backing: bigint): Inode {
+  add(backingInode: bigint): Inode {
     const inode: Inode = {
       id: this.#nextId++,
-      backing,
+      backingInode,
       names: [],
       isRemoved: false,
-      open: new Set(),
+      openDescriptors: new Set(),
       undoLog: new UndoLog(this.#journal),
     };
     this.#byId.set(inode.id, inode);
-    this.#byBackingInode.set(backing, inode);
+    this.#byBackingInode.set(backingInode, inode);
     return inode;
   }
 }

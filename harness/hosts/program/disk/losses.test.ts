@@ -8,7 +8,7 @@ import { expect, onTestFinished, test, vi } from 'vitest';
 import type { Losses } from '../../../../nemesis/host.ts';
 import { Files, type OpenedEntry } from './files.ts';
 import { ROOT_INODE } from './inodes.ts';
-import { PAGE } from './pages.ts';
+import { PAGE_BYTES } from './pages.ts';
 
 const owner = { uid: process.getuid!(), gid: process.getgid!() };
 
@@ -81,21 +81,20 @@ test.each<[Losses, boolean, string[]]>([
 
 const openFile = (files: Files, name: string): number =>
   files.open(files.folders.lookup(ROOT_INODE, name).id, true);
-const pageRange = (from: number, to: number) => ({ from: from * PAGE, to: to * PAGE });
+const pageRange = (from: number, to: number) => ({ from: from * PAGE_BYTES, to: to * PAGE_BYTES });
 
 test.each<Losses>(['torn', 'pages', 'names'])(
   'a power loss with `loses: %s` keeps or undoes a resize as a whole',
   (loses) => {
-    expect(statesAfterPowerLoss(loses, (files) => files.resize(openFile(files, 'a'), 4 * PAGE))).toEqual([
-      'a=o',
-      'a=o___',
-    ]);
+    expect(
+      statesAfterPowerLoss(loses, (files) => files.resize(openFile(files, 'a'), 4 * PAGE_BYTES)),
+    ).toEqual(['a=o', 'a=o___']);
   },
 );
 
 test('a page that was written past the old end of a file survives a power loss only together with the new size', () => {
   const act = (files: Files): void => {
-    files.resize(openFile(files, 'a'), 3 * PAGE);
+    files.resize(openFile(files, 'a'), 3 * PAGE_BYTES);
     writePages(files, 'a', 'xy');
   };
   expect(statesAfterPowerLoss('torn', act)).toEqual(['a=o', 'a=o__', 'a=x__', 'a=xy_']);
@@ -165,7 +164,7 @@ test.runIf(process.platform === 'linux')(
   () => {
     const act = (files: Files): void => {
       const { id, handle } = files.createUnnamed(ROOT_INODE, 0o600, owner);
-      files.write(handle, 0, Buffer.alloc(PAGE, 'x'));
+      files.write(handle, 0, Buffer.alloc(PAGE_BYTES, 'x'));
       files.folders.link(id, ROOT_INODE, 'b');
       files.close(handle);
     };

@@ -88,23 +88,23 @@ export class NameLog {
 
   /** Returns the removed file with this backing inode number, if a power loss may bring it back. */
   findRestorable(backing: bigint): Inode | undefined {
-    return this.#changes.findLast(({ removal }) => removal?.inode.backing === backing)?.removal?.inode;
+    return this.#changes.findLast(({ removal }) => removal?.inode.backingInode === backing)?.removal?.inode;
   }
 
-  /** Call before `place` is removed or replaced, and pass the result to `recordRemoval` or `recordRename`. */
-  beforeRemoval(place: DirectoryName): PendingRemoval | undefined {
+  /** Call before `directoryName` is removed or replaced, and pass the result to `recordRemoval` or `recordRename`. */
+  beforeRemoval(directoryName: DirectoryName): PendingRemoval | undefined {
     if (!this.#isEnabled) return undefined;
-    const { inode, stat } = this.#inodes.lookUpName(place.folder, place.name);
+    const { inode, stat } = this.#inodes.lookUpName(directoryName.folder, directoryName.name);
     // A socket or FIFO cannot be restored, so its removal is durable, and so are the changes before it.
     if (stat.isSocket() || stat.isFIFO()) return void this.clear();
-    const target = stat.isSymbolicLink() ? readlinkSync(this.#path(place)) : undefined;
+    const target = stat.isSymbolicLink() ? readlinkSync(this.#path(directoryName)) : undefined;
     const isFolder = stat.isDirectory();
-    const file = isFolder || target !== undefined ? undefined : openSync(this.#path(place), 'r');
-    if (file !== undefined) inode.open.add(file);
+    const file = isFolder || target !== undefined ? undefined : openSync(this.#path(directoryName), 'r');
+    if (file !== undefined) inode.openDescriptors.add(file);
     return {
       inode,
       restore: () => {
-        const path = this.#path(place);
+        const path = this.#path(directoryName);
         if (inode.names.length > 0) linkSync(this.#inodes.path(inode), path);
         else {
           if (target !== undefined) symlinkSync(target, path);
@@ -113,37 +113,40 @@ export class NameLog {
           lchownSync(path, Number(stat.uid), Number(stat.gid));
           if (target === undefined) chmodSync(path, Number(stat.mode) & 0o7777);
         }
-        this.#inodes.rebind(inode, place.folder, place.name);
+        this.#inodes.rebind(inode, directoryName.folder, directoryName.name);
       },
       release: () => {
-        if (file !== undefined && inode.open.delete(file)) closeSync(file);
+        if (file !== undefined && inode.openDescriptors.delete(file)) closeSync(file);
         if (inode.isRemoved && !this.mayRestore(inode)) this.#onInodeUnused(inode);
       },
     };
   }
 
-  recordCreation(place: DirectoryName): void {
-    this.#add(`create ${this.#relativePath(place)}`, [place.folder], undefined, () =>
-      this.#removeTree(place),
+  recordCreation(directoryName: DirectoryName): void {
+    this.#add(`create ${this.#relativePath(directoryName)}`, [directoryName.folder], undefined, () =>
+      this.#removeTree(directoryName),
     );
   }
 
-  recordRemoval(place: DirectoryName, removal: PendingRemoval | undefined): void {
+  recordRemoval(directoryName: DirectoryName, removal: PendingRemoval | undefined): void {
     if (removal === undefined) this.clear();
-    else this.#add(`remove ${this.#relativePath(place)}`, [place.folder], removal, () => removal.restore());
+    else
+      this.#add(`remove ${this.#relativePath(directoryName)}`, [directoryName.folder], removal, () =>
+        removal.restore(),
+      );
   }
 
-  recordRename(from: DirectoryName, to: DirectoryName, replaced: PendingRemoval | undefined): void {
+  recordRename(from: DirectoryName, to: DirectoryName, replacedRemoval: PendingRemoval | undefined): void {
     this.#add(
       `rename ${this.#relativePath(from)} to ${this.#relativePath(to)}`,
       [from.folder, to.folder],
-      replaced,
+      replacedRemoval,
       () => {
         const { inode } = this.#inodes.lookUpName(to.folder, to.name);
         renameSync(this.#path(to), this.#path(from));
         this.#inodes.removeName(inode, to.folder, to.name, false);
         inode.names.push(from);
-        replaced?.restore();
+        replacedRemoval?.restore();
       },
     );
   }
@@ -169,14 +172,17 @@ export class NameLog {
 
   /** If `loses` concerns names, chooses a random number of the last pending changes, at least one. */
   chooseLoss(loses: Losses, random: Random): NameLoss {
-    const { committedPosition: committed, nextPosition } = this.#journal;
+    const { committedPosition, nextPosition } = this.#journal;
     const pending = this.#changes.filter(
-      ({ position }) => loses === 'folders' || (loses === 'names' && position >= committed),
+      ({ position }) => loses === 'folders' || (loses === 'names' && position >= committedPosition),
     );
     const lost = pending.length === 0 ? [] : pending.slice(random.int(pending.length));
     const [first] = lost;
     return {
-      earliestPosition: Math.max(committed, first?.positionAfterPrevious ?? this.#positionAfterLastChange),
+      earliestPosition: Math.max(
+        committedPosition,
+        first?.positionAfterPrevious ?? this.#positionAfterLastChange,
+      ),
       // With `folders`, names are not ordered with other changes.
       latest: loses === 'names' ? (first?.position ?? nextPosition) : nextPosition,
       undo: () =>
@@ -223,21 +229,26 @@ export class NameLog {
   }
 
   /** Removes a tree. Undoing the creation of a folder also loses its synced contents. */
-  #removeTree(place: DirectoryName): void {
-    const path = this.#path(place);
-    const { inode, stat } = this.#inodes.lookUpName(place.folder, place.name);
+  #removeTree(directoryName: DirectoryName): void {
+    const path = this.#path(directoryName);
+    const { inode, stat } = this.#inodes.lookUpName(directoryName.folder, directoryName.name);
     if (stat.isDirectory()) {
       for (const name of readdirSync(path)) this.#removeTree({ folder: inode, name });
       rmdirSync(path);
     } else unlinkSync(path);
-    this.#inodes.removeName(inode, place.folder, place.name, stat.isDirectory() || stat.nlink === 1n);
+    this.#inodes.removeName(
+      inode,
+      directoryName.folder,
+      directoryName.name,
+      stat.isDirectory() || stat.nlink === 1n,
+    );
   }
 
   #path({ folder, name }: DirectoryName): string {
     return this.#inodes.pathOf(folder, name);
   }
 
-  #relativePath(place: DirectoryName): string {
-    return this.#inodes.relative(this.#path(place));
+  #relativePath(directoryName: DirectoryName): string {
+    return this.#inodes.relativePath(this.#path(directoryName));
   }
 }

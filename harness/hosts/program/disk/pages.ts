@@ -2,10 +2,10 @@
 import { readSync } from 'node:fs';
 import { dataRanges } from './native.ts';
 
-export const PAGE = 4096;
-export const ZERO_PAGE = Buffer.alloc(PAGE);
+export const PAGE_BYTES = 4096;
+export const ZERO_PAGE = Buffer.alloc(PAGE_BYTES);
 /** Reading a range up to this size costs less than searching it for holes. */
-const SMALL_RANGE_BYTES = 16 * PAGE;
+const SMALL_RANGE_BYTES = 16 * PAGE_BYTES;
 
 /** Contents by page number. All pages of zeros share `ZERO_PAGE`, and no buffer is ever changed. */
 export type Pages = Map<number, Buffer>;
@@ -18,17 +18,17 @@ export interface Range {
 
 /** Yields the numbers of the pages that a range touches. */
 export function* pagesInRange({ from, to }: Range): Generator<number> {
-  if (from < to) for (let page = Math.floor(from / PAGE); page * PAGE < to; page++) yield page;
+  if (from < to) for (let page = Math.floor(from / PAGE_BYTES); page * PAGE_BYTES < to; page++) yield page;
 }
 
 export function overlapsPage(page: number, { from, to }: Range): boolean {
-  return page * PAGE < to && (page + 1) * PAGE > from;
+  return page * PAGE_BYTES < to && (page + 1) * PAGE_BYTES > from;
 }
 
 /** Bytes beyond the end of the file read as zeros. */
 export function readPage(file: number, page: number): Buffer {
-  const bytes = Buffer.alloc(PAGE);
-  readSync(file, bytes, 0, PAGE, page * PAGE);
+  const bytes = Buffer.alloc(PAGE_BYTES);
+  readSync(file, bytes, 0, PAGE_BYTES, page * PAGE_BYTES);
   return bytes.equals(ZERO_PAGE) ? ZERO_PAGE : bytes;
 }
 
@@ -50,8 +50,11 @@ export function dataPages(file: number, { from, to }: Range): Pages {
 export function eraseRange(pages: Pages, range: Range): void {
   for (const [page, bytes] of pages) {
     if (!overlapsPage(page, range)) continue;
-    const [start, end] = [Math.max(0, range.from - page * PAGE), Math.min(PAGE, range.to - page * PAGE)];
-    if (end - start === PAGE) pages.delete(page);
+    const [start, end] = [
+      Math.max(0, range.from - page * PAGE_BYTES),
+      Math.min(PAGE_BYTES, range.to - page * PAGE_BYTES),
+    ];
+    if (end - start === PAGE_BYTES) pages.delete(page);
     else pages.set(page, Buffer.from(bytes).fill(0, start, end));
   }
 }

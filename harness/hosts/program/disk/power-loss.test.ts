@@ -12,7 +12,7 @@ const PROGRAM_PATH = fileURLToPath(new URL('fixtures/power-loss.py', import.meta
 const IS_HOST_AVAILABLE = {
   lockstep: (await lockstepAvailability()).available,
   netns:
-    (await trySandbox()).works &&
+    (await trySandbox()).isSupported &&
     existsSync('/dev/fuse') &&
     process.getuid?.() === 0 &&
     process.arch === 'x64',

@@ -51,9 +51,9 @@ export const SETATTR_FLAGS = {
   mtimeNow: 256,
 };
 
-const MAX_WRITE = 1 << 20;
+const MAX_WRITE_BYTES = 1 << 20;
 /** Maximum request size in bytes. */
-export const REQUEST_SIZE = MAX_WRITE + 65_536;
+export const REQUEST_SIZE = MAX_WRITE_BYTES + 65_536;
 const HEADER_SIZE = 40;
 const REPLY_HEADER = 16;
 
@@ -125,72 +125,72 @@ const ATTRIBUTE_CACHE_SECONDS = 3600;
 
 /** Encodes the `init` reply: no write-back cache, and large writes in one request. */
 export function initReply(body: RequestBody): Buffer {
-  const out = Buffer.alloc(64);
+  const buffer = Buffer.alloc(64);
   const flags = { asyncRead: 1 << 0, bigWrites: 1 << 5, maxPages: 1 << 22 };
-  out.writeUInt32LE(7, 0);
-  out.writeUInt32LE(31, 4);
-  out.writeUInt32LE(body.u32(8), 8); // accept the kernel's readahead limit
-  out.writeUInt32LE(flags.asyncRead | flags.bigWrites | flags.maxPages, 12);
-  out.writeUInt16LE(64, 16);
-  out.writeUInt16LE(48, 18);
-  out.writeUInt32LE(MAX_WRITE, 20);
-  out.writeUInt32LE(1, 24); // timestamp granularity: 1 ns
-  out.writeUInt16LE(MAX_WRITE / 4096, 28);
-  return out;
+  buffer.writeUInt32LE(7, 0);
+  buffer.writeUInt32LE(31, 4);
+  buffer.writeUInt32LE(body.u32(8), 8); // accept the kernel's readahead limit
+  buffer.writeUInt32LE(flags.asyncRead | flags.bigWrites | flags.maxPages, 12);
+  buffer.writeUInt16LE(64, 16);
+  buffer.writeUInt16LE(48, 18);
+  buffer.writeUInt32LE(MAX_WRITE_BYTES, 20);
+  buffer.writeUInt32LE(1, 24); // timestamp granularity: 1 ns
+  buffer.writeUInt16LE(MAX_WRITE_BYTES / 4096, 28);
+  return buffer;
 }
 
 function encodeAttributes(id: number, stat: BigIntStats): Buffer {
-  const out = Buffer.alloc(88);
+  const buffer = Buffer.alloc(88);
   const times = [stat.atimeNs, stat.mtimeNs, stat.ctimeNs];
-  [BigInt(id), stat.size, stat.blocks].forEach((value, index) => out.writeBigUInt64LE(value, index * 8));
+  [BigInt(id), stat.size, stat.blocks].forEach((value, index) => buffer.writeBigUInt64LE(value, index * 8));
   times.forEach((time, index) => {
-    out.writeBigInt64LE(time / 1_000_000_000n, 24 + index * 8);
-    out.writeUInt32LE(Number(time % 1_000_000_000n), 48 + index * 4);
+    buffer.writeBigInt64LE(time / 1_000_000_000n, 24 + index * 8);
+    buffer.writeUInt32LE(Number(time % 1_000_000_000n), 48 + index * 4);
   });
   const numbers = [stat.mode, stat.nlink, stat.uid, stat.gid, 0n, 4096n];
-  numbers.forEach((value, index) => out.writeUInt32LE(Number(value), 60 + index * 4));
-  return out;
+  numbers.forEach((value, index) => buffer.writeUInt32LE(Number(value), 60 + index * 4));
+  return buffer;
 }
 
 export function attributesReply(id: number, stat: BigIntStats): Buffer {
-  const out = Buffer.alloc(16);
-  out.writeBigUInt64LE(BigInt(ATTRIBUTE_CACHE_SECONDS), 0);
-  return Buffer.concat([out, encodeAttributes(id, stat)]);
+  const buffer = Buffer.alloc(16);
+  buffer.writeBigUInt64LE(BigInt(ATTRIBUTE_CACHE_SECONDS), 0);
+  return Buffer.concat([buffer, encodeAttributes(id, stat)]);
 }
 
 /** Encodes a lookup reply. Names are never cached, because after a power loss they map to fresh, uncached inodes. */
 export function entryReply(id: number, stat: BigIntStats): Buffer {
-  const out = Buffer.alloc(40);
-  out.writeBigUInt64LE(BigInt(id), 0);
-  out.writeBigUInt64LE(BigInt(ATTRIBUTE_CACHE_SECONDS), 24);
-  return Buffer.concat([out, encodeAttributes(id, stat)]);
+  const buffer = Buffer.alloc(40);
+  buffer.writeBigUInt64LE(BigInt(id), 0);
+  buffer.writeBigUInt64LE(BigInt(ATTRIBUTE_CACHE_SECONDS), 24);
+  return Buffer.concat([buffer, encodeAttributes(id, stat)]);
 }
 
 /** Encodes an open reply that keeps the file's page cache. */
 export function openReply(handle: number): Buffer {
   const keepCache = 1 << 1;
-  const out = Buffer.alloc(16);
-  out.writeBigUInt64LE(BigInt(handle), 0);
-  out.writeUInt32LE(keepCache, 8);
-  return out;
+  const buffer = Buffer.alloc(16);
+  buffer.writeBigUInt64LE(BigInt(handle), 0);
+  buffer.writeUInt32LE(keepCache, 8);
+  return buffer;
 }
 
 export function writeReply(written: number): Buffer {
-  const out = Buffer.alloc(8);
-  out.writeUInt32LE(written, 0);
-  return out;
+  const buffer = Buffer.alloc(8);
+  buffer.writeUInt32LE(written, 0);
+  return buffer;
 }
 
 export function statfsReply(stat: StatsFsBase<bigint>, isFull: boolean): Buffer {
-  const out = Buffer.alloc(80);
+  const buffer = Buffer.alloc(80);
   const free = isFull ? [0n, 0n] : [stat.bfree, stat.bavail];
   [stat.blocks, ...free, stat.files, stat.ffree].forEach((value, index) =>
-    out.writeBigUInt64LE(value, index * 8),
+    buffer.writeBigUInt64LE(value, index * 8),
   );
   [Number(stat.bsize), 255, Number(stat.bsize)].forEach((value, index) =>
-    out.writeUInt32LE(value, 40 + index * 4),
+    buffer.writeUInt32LE(value, 40 + index * 4),
   );
-  return out;
+  return buffer;
 }
 
 /** Encodes as many `entries`, starting at `offset`, as fit in `size` bytes. */
@@ -201,15 +201,15 @@ export function direntsReply(entries: readonly DirectoryEntry[], offset: number,
   for (let index = offset; index < entries.length; index++) {
     const { name, type } = entries[index]!;
     const bytes = Buffer.from(name);
-    const out = Buffer.alloc((24 + bytes.length + 7) & ~7);
-    if (out.length > left) break;
-    out.writeBigUInt64LE(unknownInode, 0);
-    out.writeBigUInt64LE(BigInt(index + 1), 8);
-    out.writeUInt32LE(bytes.length, 16);
-    out.writeUInt32LE(type, 20);
-    bytes.copy(out, 24);
-    parts.push(out);
-    left -= out.length;
+    const buffer = Buffer.alloc((24 + bytes.length + 7) & ~7);
+    if (buffer.length > left) break;
+    buffer.writeBigUInt64LE(unknownInode, 0);
+    buffer.writeBigUInt64LE(BigInt(index + 1), 8);
+    buffer.writeUInt32LE(bytes.length, 16);
+    buffer.writeUInt32LE(type, 20);
+    bytes.copy(buffer, 24);
+    parts.push(buffer);
+    left -= buffer.length;
   }
   return Buffer.concat(parts);
 }

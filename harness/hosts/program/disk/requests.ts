@@ -152,13 +152,13 @@ export class Requests {
         return openReply(disk.open(node, (body.u32(0) & ACCESS_MODE_MASK) !== constants.O_RDONLY));
       case OPCODES.create: {
         const isNew = (body.u32(0) & constants.O_EXCL) !== 0;
-        const made = disk.create(node, body.text(16), body.u32(4) & 0o7777, isNew, owner);
-        return Buffer.concat([encodeEntry(made), openReply(made.handle)]);
+        const createdEntry = disk.create(node, body.text(16), body.u32(4) & 0o7777, isNew, owner);
+        return Buffer.concat([encodeEntry(createdEntry), openReply(createdEntry.handle)]);
       }
       case OPCODES.tmpfile: {
         if (!canLinkOpenFiles()) throwErrno('ENOSYS');
-        const made = disk.createUnnamed(node, body.u32(4) & 0o7777, owner);
-        return Buffer.concat([encodeEntry(made), openReply(made.handle)]);
+        const createdEntry = disk.createUnnamed(node, body.u32(4) & 0o7777, owner);
+        return Buffer.concat([encodeEntry(createdEntry), openReply(createdEntry.handle)]);
       }
       case OPCODES.read:
         return disk.read(body.u64(0), body.u64(8), body.u32(16));

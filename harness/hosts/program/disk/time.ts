@@ -4,12 +4,12 @@ export interface DiskTime {
   /** Returns the current time in ms. */
   now(): number;
   /** Returns a function that cancels the timer. */
-  after(ms: number, fire: () => void): () => void;
+  setTimer(ms: number, fire: () => void): () => void;
 }
 
 export const REAL_TIME: DiskTime = {
   now: () => performance.now(),
-  after(ms, fire) {
+  setTimer(ms, fire) {
     const timer = setTimeout(fire, ms);
     return () => clearTimeout(timer);
   },

@@ -10,7 +10,7 @@ import type { Journal } from './journal.ts';
 import {
   dataPages,
   eraseRange,
-  PAGE,
+  PAGE_BYTES,
   pagesInRange,
   readPage,
   overlapsPage,
@@ -29,7 +29,7 @@ export type SelectSurvivingPages = (pages: readonly number[]) => readonly number
 interface SizeChange {
   readonly position: number;
   /** The data that it removed. */
-  readonly removed: Pages;
+  readonly removedPages: Pages;
 }
 
 /** The writes up to the next sync or change. */
@@ -70,10 +70,10 @@ export class UndoLog {
     const epoch = last === undefined || last.isClosed ? this.#beginEpoch(size) : last;
     for (const page of pagesInRange(range))
       if (!epoch.pages.has(page))
-        epoch.pages.set(page, page * PAGE < size ? readPage(file, page) : ZERO_PAGE);
-    const { nextPosition: position, committedPosition: committed } = this.#journal;
+        epoch.pages.set(page, page * PAGE_BYTES < size ? readPage(file, page) : ZERO_PAGE);
+    const { nextPosition: position, committedPosition } = this.#journal;
     if (range.to <= size || epoch.appends.at(-1)?.position === position) return;
-    while (epoch.appends.length > 0 && epoch.appends[0]!.position <= committed) epoch.appends.shift();
+    while (epoch.appends.length > 0 && epoch.appends[0]!.position <= committedPosition) epoch.appends.shift();
     epoch.appends.push({ position, size });
   }
 
@@ -104,7 +104,7 @@ export class UndoLog {
       for (const page of epoch.pages.keys()) {
         if (!overlapsPage(page, range)) continue;
         epoch.pages.delete(page);
-        epoch.newSize = Math.max(durableSize(epoch), Math.min(size, (page + 1) * PAGE));
+        epoch.newSize = Math.max(durableSize(epoch), Math.min(size, (page + 1) * PAGE_BYTES));
       }
       const later = this.#epochs.filter(({ number }) => number >= limit);
       this.#epochs = epoch.pages.size === 0 && durableSize(epoch) === size ? later : [epoch, ...later];
@@ -120,21 +120,23 @@ export class UndoLog {
     this.clear();
     const firstLost = epochs.findIndex(({ change }) => change !== undefined && change.position >= cut);
     const lost = firstLost < 0 ? [] : epochs.splice(firstLost);
-    const restored: Pages = new Map(
-      lost.toReversed().flatMap(({ pages, change }) => [...pages, ...(change?.removed ?? [])]),
+    const restoredPages: Pages = new Map(
+      lost.toReversed().flatMap(({ pages, change }) => [...pages, ...(change?.removedPages ?? [])]),
     );
     const sizeAtCut = lost[0]?.sizeBefore ?? fstatSync(file).size;
     const epoch = mergeEpochs(epochs);
-    if (epoch === undefined) return restorePages(file, restored, sizeAtCut);
+    if (epoch === undefined) return restorePages(file, restoredPages, sizeAtCut);
 
     const firstLateAppend = epoch.appends.find(({ position }) => position > cut);
     const maxSize = Math.max(durableSize(epoch), firstLateAppend?.size ?? sizeAtCut);
-    const written = [...epoch.pages.keys()].filter((page) => page * PAGE < maxSize).sort((a, b) => a - b);
-    const kept = survivors(written);
-    for (const page of kept) epoch.pages.delete(page);
-    for (const [page, bytes] of epoch.pages) restored.set(page, bytes);
-    const endOfKept = ((kept.at(-1) ?? -1) + 1) * PAGE;
-    return restorePages(file, restored, Math.max(durableSize(epoch), Math.min(maxSize, endOfKept)));
+    const written = [...epoch.pages.keys()]
+      .filter((page) => page * PAGE_BYTES < maxSize)
+      .sort((a, b) => a - b);
+    const survivingPages = survivors(written);
+    for (const page of survivingPages) epoch.pages.delete(page);
+    for (const [page, bytes] of epoch.pages) restoredPages.set(page, bytes);
+    const endOfKept = ((survivingPages.at(-1) ?? -1) + 1) * PAGE_BYTES;
+    return restorePages(file, restoredPages, Math.max(durableSize(epoch), Math.min(maxSize, endOfKept)));
   }
 
   /** Makes the file's current contents durable. */
@@ -142,12 +144,12 @@ export class UndoLog {
     this.#epochs = [];
   }
 
-  #beforeChange(file: number, erased: Range, size: number | undefined): () => void {
+  #beforeChange(file: number, erasedRange: Range, size: number | undefined): () => void {
     const before = fstatSync(file).size;
-    const removed = dataPages(file, { from: erased.from, to: Math.min(erased.to, before) });
+    const removedPages = dataPages(file, { from: erasedRange.from, to: Math.min(erasedRange.to, before) });
     return () => {
-      const epoch = this.#beginEpoch(before, { position: this.#journal.add(), removed });
-      [epoch.newSize, epoch.erasedRanges] = [size, [erased]];
+      const epoch = this.#beginEpoch(before, { position: this.#journal.add(), removedPages });
+      [epoch.newSize, epoch.erasedRanges] = [size, [erasedRange]];
       this.#compact();
     };
   }
@@ -161,7 +163,7 @@ export class UndoLog {
     for (const epoch of this.#epochs) {
       const previous = epochs.at(-1);
       const isCommitted = epoch.change !== undefined && epoch.change.position < journal.committedPosition;
-      if (isCommitted) epoch.change.removed.clear();
+      if (isCommitted) epoch.change.removedPages.clear();
       if (isCommitted && previous?.isClosed === false) mergeEpochs([previous, epoch]);
       else epochs.push(epoch);
     }
@@ -197,12 +199,12 @@ const durableSize = ({ newSize, sizeBefore }: WriteEpoch): number => newSize ?? 
 /** Joins epochs into the first one. All their changes count as durable. */
 function mergeEpochs([first, ...rest]: readonly WriteEpoch[]): WriteEpoch | undefined {
   if (first === undefined) return undefined;
-  for (const { newSize, erasedRanges: erased, pages, appends, isClosed } of rest) {
-    for (const range of erased) eraseRange(first.pages, range);
-    first.erasedRanges = [...first.erasedRanges, ...erased];
+  for (const { newSize, erasedRanges, pages, appends, isClosed } of rest) {
+    for (const range of erasedRanges) eraseRange(first.pages, range);
+    first.erasedRanges = [...first.erasedRanges, ...erasedRanges];
     first.newSize = newSize ?? first.newSize;
     for (const [page, bytes] of pages) if (!first.pages.has(page)) first.pages.set(page, bytes);
-    first.appends = erased.length === 0 ? [...first.appends, ...appends] : appends;
+    first.appends = erasedRanges.length === 0 ? [...first.appends, ...appends] : appends;
     first.isClosed = isClosed;
   }
   return first;
@@ -214,13 +216,13 @@ function restorePages(file: number, pages: Pages, size: number): number {
   let changed = Math.abs(before - size);
   ftruncateSync(file, size);
   for (const [page, bytes] of pages) {
-    const start = page * PAGE;
+    const start = page * PAGE_BYTES;
     if (start >= size) continue;
     const current = readPage(file, page);
     if (current.equals(bytes)) continue;
-    for (let at = Math.min(PAGE, size - start, before - start) - 1; at >= 0; at--)
+    for (let at = Math.min(PAGE_BYTES, size - start, before - start) - 1; at >= 0; at--)
       if (bytes[at] !== current[at]) changed++;
-    writeSync(file, bytes, 0, Math.min(PAGE, size - start), start);
+    writeSync(file, bytes, 0, Math.min(PAGE_BYTES, size - start), start);
   }
   return changed;
 }

@@ -43,9 +43,9 @@ export class TestSandbox {
   }
 
   async close(): Promise<void> {
-    const gone = new Promise((resolve) => this.#initProcess.once('exit', resolve));
+    const whenExited = new Promise((resolve) => this.#initProcess.once('exit', resolve));
     this.#initProcess.kill('SIGKILL');
-    await gone;
+    await whenExited;
   }
 }
 

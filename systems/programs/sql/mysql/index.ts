@@ -101,8 +101,12 @@ async function connect(
   return {
     async query(text, values) {
       // The client library's placeholders are positional.
-      const placed = values && [...text.matchAll(/\$(\d)/g)].map(([, number]) => values[Number(number) - 1]);
-      const [answer] = await connection.query(placed ? text.replaceAll(/\$\d/g, '?') : text, placed);
+      const orderedValues =
+        values && [...text.matchAll(/\$(\d)/g)].map(([, number]) => values[Number(number) - 1]);
+      const [answer] = await connection.query(
+        orderedValues ? text.replaceAll(/\$\d/g, '?') : text,
+        orderedValues,
+      );
       return 'affectedRows' in answer
         ? { count: answer.affectedRows }
         : { rows: answer, count: answer.length };

@@ -137,8 +137,8 @@ export const READ_FORMS = [
 /** `prefix(old)` is the SQL that precedes the new value: a concatenation for an append, nothing for a register. */
 export function writeForms(verb: string, prefix: (old: string) => string): readonly Form[] {
   const next = (old: string): string => `${prefix(old)}'{value}'`;
-  const into = 'insert into lists{table} as t (id, sk, val)';
-  const insert = `${into} values ({key}, {key}, '{value}')`;
+  const insertClause = 'insert into lists{table} as t (id, sk, val)';
+  const insert = `${insertClause} values ({key}, {key}, '{value}')`;
   const set = `set val = ${next('t.val')}`;
   const upsert = `${insert} on conflict (id) do update ${set}`;
   const update = `update lists{table} t ${set} where id = {key}`;
@@ -192,7 +192,7 @@ export function writeForms(verb: string, prefix: (old: string) => string): reado
     ]),
     form('prepared-write', `execute ${verb}{table}({key}, '{value}')`, {
       session: [
-        `prepare ${verb}{table}(int, text) as ${into} values ($1, $1, $2) on conflict (id) do update set val = ${prefix('t.val')}$2`,
+        `prepare ${verb}{table}(int, text) as ${insertClause} values ($1, $1, $2) on conflict (id) do update set val = ${prefix('t.val')}$2`,
       ],
     }),
     form('update-at-cursor', [`select 1 where ${verb}_at_cursor{table}({key}, '{value}')`, upsert], {
@@ -210,14 +210,14 @@ export function writeForms(verb: string, prefix: (old: string) => string): reado
     }),
     form('undone-write', [
       { always: 'savepoint w' },
-      { always: `${into} values ({key}, {key}, '-1') on conflict (id) do update set val = '-1'` },
+      { always: `${insertClause} values ({key}, {key}, '-1') on conflict (id) do update set val = '-1'` },
       { always: 'rollback to savepoint w' },
       upsert,
     ]),
     form(
       'delete-and-insert',
       [
-        `with old as (delete from lists{table} where id = {key} returning val) ${into} select {key}, {key}, ${next('old.val')} from old`,
+        `with old as (delete from lists{table} where id = {key} returning val) ${insertClause} select {key}, {key}, ${next('old.val')} from old`,
         insert,
       ],
       movesRow,

@@ -38,8 +38,8 @@ export interface Login {
   readonly password?: string | undefined;
 }
 
-/** `members` are the services that run the product, and `all` those of the whole project. */
-export type ClientChooser = (members: readonly Service[], all: readonly Service[]) => ClientChoice;
+/** `members` are the services that run the product, and `services` those of the whole project. */
+export type ClientChooser = (members: readonly Service[], services: readonly Service[]) => ClientChoice;
 
 const REPLICA_NAME = /replica(?!tion)|slave|standby|secondary|follower|read(er|only)?($|[^a-z])/i;
 const PRIMARY_NAME = /master|primary|source|leader|main|writer?($|[^a-z])/i;
@@ -92,29 +92,30 @@ export interface PortChoice {
 /** `settings` hold a port, or an address that ends with one. Without them, a service's only published port is a guess. */
 export function portsFor(
   services: readonly Service[],
-  usual: number,
+  defaultPort: number,
   ...settings: readonly string[]
 ): PortChoice {
-  const guessed: Service[] = [];
+  const guessedServices: Service[] = [];
   const entries = services.map((service) => {
-    const given = settings
+    const configuredPort = settings
       .map((name) => /(?:^|:)(\d+)\/?(?:,|$)/.exec(findSetting(service, name) ?? '')?.[1])
       .find(Boolean);
-    if (given !== undefined) return [service.kind, Number(given)] as const;
+    if (configuredPort !== undefined) return [service.kind, Number(configuredPort)] as const;
     const published = portsOf(service);
     // Without a configuration that is not visible here, a published port that nothing listens on is only a mistake.
     const mayBeHidden =
       (service.model.build !== undefined || hasHiddenConfiguration(service)) &&
-      !published.includes(usual) &&
+      !published.includes(defaultPort) &&
       published.length === 1;
-    if (mayBeHidden) guessed.push(service);
-    return [service.kind, mayBeHidden ? published[0]! : usual] as const;
+    if (mayBeHidden) guessedServices.push(service);
+    return [service.kind, mayBeHidden ? published[0]! : defaultPort] as const;
   });
   const ports = [...new Set(entries.map(([, port]) => port))];
   return {
-    port: ports.length > 1 ? Object.fromEntries(entries) : ports[0] === usual ? undefined : ports[0],
+    port: ports.length > 1 ? Object.fromEntries(entries) : ports[0] === defaultPort ? undefined : ports[0],
     guess:
-      guessed.length > 0 && `check \`client.port\`: it is only the port that ${namesOf(guessed)} publishes`,
+      guessedServices.length > 0 &&
+      `check \`client.port\`: it is only the port that ${namesOf(guessedServices)} publishes`,
   };
 }
 
@@ -127,14 +128,14 @@ export function primaryOf(
     services.some(keep) ? services.filter(keep) : services;
   const writable = narrowed(members, (service) => !isReplica(service));
   if (writable.length === 1) return { primary: writable[0]!, guess: undefined };
-  const named = narrowed(
+  const namedPrimaries = narrowed(
     narrowed(writable, ({ name }) => !REPLICA_NAME.test(name)),
     ({ name }) => PRIMARY_NAME.test(name),
   );
-  const first = narrowed(named, (service) => !writable.some((other) => usesService(service, other)));
+  const first = narrowed(namedPrimaries, (service) => !writable.some((other) => usesService(service, other)));
   const primary = first[0]!;
   const reason =
-    named.length === 1
+    namedPrimaries.length === 1
       ? `only the names suggest that ${primary.kind} takes writes`
       : first.length === 1
         ? `only the dependencies suggest that ${primary.kind} takes writes`
@@ -150,9 +151,9 @@ export function tlsEdit(isUsed: boolean): OptionalRemark {
 }
 
 /** Asks for a job if nothing in the project forms the cluster. */
-export function clusterFormationEdit(isFormed: boolean, what: string, command: string): OptionalRemark {
+export function clusterFormationEdit(isFormed: boolean, action: string, command: string): OptionalRemark {
   return (
     !isFormed &&
-    `edit the compose file or an override: no service visibly ${what}; add one that runs \`${command}\`, and list it in \`jobs\``
+    `edit the compose file or an override: no service visibly ${action}; add one that runs \`${command}\`, and list it in \`jobs\``
   );
 }

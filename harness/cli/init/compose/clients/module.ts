@@ -57,8 +57,8 @@ function portOf(service: Service): number | undefined {
 /** Returns the text of a module that refuses to load until it is filled in, so that it cannot produce a verdict. */
 export function moduleText(file: string, title: string, workload: 'kv' | 'queue'): string {
   const functions = OPERATIONS[workload].map(
-    ([name, parameter, about]) => `
-/** ${about} */
+    ([name, parameter, description]) => `
+/** ${description} */
 export async function ${name}(${parameter}, { connection, signal }) {
   throw new ReferenceError('${name} is not written yet');
 }

@@ -9,7 +9,7 @@ import { instructionsOf } from '../instructions.ts';
 export interface Comparison {
   readonly functions: number;
   /** The functions that the decoder refuses. */
-  readonly refused: number;
+  readonly refusedFunctionCount: number;
   readonly instructions: number;
   /** The instructions with the EVEX prefix of AVX-512. */
   readonly evex: number;
@@ -18,26 +18,26 @@ export interface Comparison {
 }
 
 export async function compareWithObjdump(path: string): Promise<Comparison> {
-  const theirs = await objdumpStarts(path);
+  const referenceStarts = await objdumpStarts(path);
   return ElfFile.read(path, (file) => {
-    const functions = listFunctions(file, GoTable.of(file));
+    const functions = listFunctions(file, GoTable.fromElf(file));
     const result = {
       functions: functions.length,
-      refused: 0,
+      refusedFunctionCount: 0,
       instructions: 0,
       evex: 0,
       differences: [] as string[],
     };
     for (const func of functions) {
-      const ours = new Set(instructionsOf(file, func)?.map(({ address }) => address));
+      const decodedStarts = new Set(instructionsOf(file, func)?.map(({ address }) => address));
       const code = file.bytesAt(func.start);
-      if (ours.size === 0) result.refused++;
-      result.instructions += ours.size;
-      for (let address = func.start; ours.size > 0 && address < func.end; address++) {
-        if (ours.has(address) && code[address - func.start] === 0x62) result.evex++;
+      if (decodedStarts.size === 0) result.refusedFunctionCount++;
+      result.instructions += decodedStarts.size;
+      for (let address = func.start; decodedStarts.size > 0 && address < func.end; address++) {
+        if (decodedStarts.has(address) && code[address - func.start] === 0x62) result.evex++;
         // objdump shows `fwait` and the instruction after it as one.
-        const followsWait = code[address - func.start - 1] === 0x9b && ours.has(address - 1);
-        if (ours.has(address) !== (theirs[address] === 1) && !followsWait)
+        const followsWait = code[address - func.start - 1] === 0x9b && decodedStarts.has(address - 1);
+        if (decodedStarts.has(address) !== (referenceStarts[address] === 1) && !followsWait)
           result.differences.push(address.toString(16));
       }
     }

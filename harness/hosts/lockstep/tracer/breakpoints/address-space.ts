@@ -56,7 +56,7 @@ export class AddressSpace {
 
   /** Call when another process has started to run in the same memory. */
   addProcess(process: Process): void {
-    this.#processes = [...this.#processes.filter((each) => this.#isUsedBy(each)), process];
+    this.#processes = [...this.#processes.filter((candidate) => this.#isUsedBy(candidate)), process];
     this.#sharesMemory = true;
     this.version++;
   }
@@ -109,7 +109,7 @@ export class AddressSpace {
 
   /** A process through which the tracer can read the memory and its mappings. */
   get #process(): Process {
-    return this.#processes.find((each) => this.#isUsedBy(each)) ?? this.#processes[0]!;
+    return this.#processes.find((candidate) => this.#isUsedBy(candidate)) ?? this.#processes[0]!;
   }
 
   #isUsedBy({ memoryId, threads }: Process): boolean {
@@ -117,15 +117,15 @@ export class AddressSpace {
   }
 
   #load(path: string, start: number, offset: number): LoadedFile | undefined {
-    const own = `/proc/${this.#process.pid}`;
+    const procFolder = `/proc/${this.#process.pid}`;
     const isExecutable = path === this.executable || path === this.executable + DELETED_SUFFIX;
-    for (const source of isExecutable ? [`${own}/exe`] : [`${own}/root${path}`, path]) {
+    for (const source of isExecutable ? [`${procFolder}/exe`] : [`${procFolder}/root${path}`, path]) {
       const binary = this.#binaries.load(source);
       const segment = binary?.segments.find(
-        (each) =>
-          each.isExecutable &&
-          each.offset - (each.offset % PAGE_BYTES) <= offset &&
-          offset < each.offset + each.size,
+        (candidate) =>
+          candidate.isExecutable &&
+          candidate.offset - (candidate.offset % PAGE_BYTES) <= offset &&
+          offset < candidate.offset + candidate.size,
       );
       if (binary === undefined || segment === undefined) continue;
       const base = start - offset + segment.offset - segment.start;

@@ -2,7 +2,7 @@
 import type { BinaryCache } from '../../binaries/binary.ts';
 import { syscallNumber } from '../../syscall-names.ts';
 import { signals } from '../kernel/libc.ts';
-import { EVENT, isStop, stopEvent, stopSignal } from '../kernel/stops.ts';
+import { PTRACE_EVENT, isStop, stopEvent, stopSignal } from '../kernel/stops.ts';
 import { REGISTER } from '../kernel/tracee.ts';
 import type { Process, Thread } from '../world/thread.ts';
 import { AddressSpace } from './address-space.ts';
@@ -95,7 +95,7 @@ export class Breakpoints {
     file.restore(thread.memory, site);
     let status = thread.singleStep();
     // The check for spinning interrupts threads at real times. Such a stop may be left over, and must have no effect.
-    while (isTrap(status, EVENT.stop)) status = thread.singleStep();
+    while (isTrap(status, PTRACE_EVENT.stop)) status = thread.singleStep();
     file.rearm(thread.memory, site);
     return isTrap(status, 0) && thread.hasStepped() ? undefined : status;
   }

@@ -4,7 +4,7 @@ import type { Memory } from '../kernel/memory.ts';
 
 const INT3 = 0xcc;
 /** Sites that are closer than this are patched with one read and one write. */
-const MAX_SITE_GAP = 4096;
+const MAX_SITE_GAP_BYTES = 4096;
 
 export class LoadedFile {
   readonly binary: Binary;
@@ -101,7 +101,7 @@ export class LoadedFile {
   #patchByte(memory: Memory, sites: Uint32Array): void {
     const { addresses, bytes } = this.binary.sites;
     for (let first = 0, end = 1; first < sites.length; first = end++) {
-      while (end < sites.length && addresses[sites[end]!]! - addresses[sites[end - 1]!]! < MAX_SITE_GAP)
+      while (end < sites.length && addresses[sites[end]!]! - addresses[sites[end - 1]!]! < MAX_SITE_GAP_BYTES)
         end++;
       const start = addresses[sites[first]!]!;
       const code = memory.read(this.base + start, addresses[sites[end - 1]!]! - start + 1);

@@ -24,7 +24,9 @@ export const affinityCalls: HandlerTable = {
     const mask = thread.memory.load(thread.arg(2), size);
     const target = targetThread(thread, world);
     if (target === undefined) return -errno.ESRCH;
-    const allowed = world.processors.all.filter((cpu) => ((mask[cpu >> 3] ?? 0) & (1 << (cpu & 7))) !== 0);
+    const allowed = world.processors.numbers.filter(
+      (cpu) => ((mask[cpu >> 3] ?? 0) & (1 << (cpu & 7))) !== 0,
+    );
     if (allowed.length === 0) return -errno.EINVAL;
     target.affinity = allowed;
     return 0;

@@ -22,7 +22,7 @@ import { readCalls } from './read.ts';
 import { writeWithFlags } from './write.ts';
 
 const [MMAP, MUNMAP] = [syscallNumber('mmap'), syscallNumber('munmap')];
-const PAGE = 4096;
+const PAGE_BYTES = 4096;
 /** The default of `fs.aio-max-nr`. */
 const MAX_EVENTS = 65_536;
 /** Offsets in `iocb`, and its size. */
@@ -62,7 +62,7 @@ export const aioCalls: HandlerTable = {
     if (readLong(thread.memory.load(pointer, 8)) !== 0 || count === 0) return -errno.EINVAL;
     if (count > MAX_EVENTS) return count > MAX_EVENTS * 128 ? -errno.EINVAL : -errno.EAGAIN;
     // An id is the address of the context's ring. Libraries look there first, and make the call if it holds only zeros.
-    const id = thread.execute({ 0: 0, 1: PAGE, 2: 3, 3: 0x22, 4: -1, 5: 0 }, MMAP);
+    const id = thread.execute({ 0: 0, 1: PAGE_BYTES, 2: 3, 3: 0x22, 4: -1, 5: 0 }, MMAP);
     if (id < 0) return id;
     aioContextsOf(thread.process).set(id, []);
     thread.memory.store(pointer, encodeLongs(id));
@@ -71,7 +71,7 @@ export const aioCalls: HandlerTable = {
   io_destroy: stepHandler((thread, { threads }) => {
     threads.notify(completedEventsOf(thread));
     aioContextsOf(thread.process).delete(thread.arg(0));
-    return thread.execute({ 1: PAGE }, MUNMAP);
+    return thread.execute({ 1: PAGE_BYTES }, MUNMAP);
   }),
   io_submit: stepHandler(function* (thread, world) {
     const [events, count] = [completedEventsOf(thread), thread.arg(1)];
@@ -138,17 +138,21 @@ function* submitRequest(thread: Thread, world: World, events: Buffer[], address:
 
 function* collectEvents(thread: Thread, { clock }: World, mask: number): Task {
   const { memory } = thread;
-  const [least, most, timeout] = [thread.arg(1), thread.arg(2), thread.arg(4)];
-  const until = timeout === 0 ? Infinity : clock.deadlineAfter(memory.duration(timeout));
-  if (least < 0 || least > most) return -errno.EINVAL;
-  while (completedEventsOf(thread).length < least && clock.now < until) {
-    const wakeup = yield { channel: completedEventsOf(thread), until, blocked: signalMaskAt(thread, mask) };
+  const [minEvents, maxEvents, timeout] = [thread.arg(1), thread.arg(2), thread.arg(4)];
+  const deadline = timeout === 0 ? Infinity : clock.deadlineAfter(memory.duration(timeout));
+  if (minEvents < 0 || minEvents > maxEvents) return -errno.EINVAL;
+  while (completedEventsOf(thread).length < minEvents && clock.now < deadline) {
+    const wakeup = yield {
+      channel: completedEventsOf(thread),
+      deadline,
+      blockedSignals: signalMaskAt(thread, mask),
+    };
     if (wakeup !== 'signal') continue;
     if (completedEventsOf(thread).length === 0) return -errno.EINTR;
     break;
   }
   const events = completedEventsOf(thread);
-  const bytes = Buffer.concat(events.slice(0, most));
+  const bytes = Buffer.concat(events.slice(0, maxEvents));
   memory.store(thread.arg(3), bytes);
   return events.splice(0, bytes.length / EVENT_SIZE).length;
 }

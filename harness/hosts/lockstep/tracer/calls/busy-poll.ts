@@ -9,7 +9,7 @@ import type { HandlerFunction, Handler } from './handler.ts';
 /** From these lengths of a series on, each poll ends the step; and each poll sleeps. */
 const [YIELDS_FROM, SLEEPS_FROM] = [3, 16_384];
 /** Before that, only one in this many sleeps, because a loop may be doing work, which takes no time otherwise. */
-const SLEEP_INTERVAL = 16;
+const POLLS_PER_SLEEP = 16;
 
 /** Returns the handler of a call whose argument `index` is a timeout in ms. `handle` gets the calls that can wait. */
 export function pollingHandler(index: number, handle: HandlerFunction): Handler {
@@ -20,7 +20,7 @@ export function pollingHandler(index: number, handle: HandlerFunction): Handler 
       if (thread.isDriver) return PASS_THROUGH;
       const length = consecutivePolls(thread, thread.polls.length >= YIELDS_FROM ? 1 : 0) + 1;
       thread.polls = { length, turn: thread.turnCount };
-      return length % SLEEP_INTERVAL === 0 || length >= SLEEPS_FROM
+      return length % POLLS_PER_SLEEP === 0 || length >= SLEEPS_FROM
         ? sleepBetweenPolls(thread, world)
         : PASS_THROUGH;
     },
@@ -31,12 +31,12 @@ export function pollingHandler(index: number, handle: HandlerFunction): Handler 
  * Returns the number of polls since the thread last made another call that ended a step. `ownTurns` is 1 if the current
  * poll has ended a step itself.
  */
-function consecutivePolls({ polls, turnCount: turns }: Thread, ownTurns: number): number {
-  return turns - polls.turn <= ownTurns ? polls.length : 0;
+function consecutivePolls({ polls, turnCount }: Thread, ownTurns: number): number {
+  return turnCount - polls.turn <= ownTurns ? polls.length : 0;
 }
 
 function* sleepBetweenPolls(thread: Thread, { clock }: World): Task {
-  yield { until: clock.now };
+  yield { deadline: clock.now };
   thread.polls = { ...thread.polls, turn: thread.turnCount };
   return PASS_THROUGH;
 }

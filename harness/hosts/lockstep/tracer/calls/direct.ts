@@ -32,7 +32,7 @@ export function isDirect(file: Descriptor): boolean {
 
 export function isMisaligned(vectors: Vectors, offset: number): boolean {
   return vectors.some(
-    ([address, length]) => length > 0 && [address, length, offset].some((each) => each % SECTOR_SIZE !== 0),
+    ([address, length]) => length > 0 && [address, length, offset].some((value) => value % SECTOR_SIZE !== 0),
   );
 }
 

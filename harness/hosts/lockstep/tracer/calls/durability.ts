@@ -22,7 +22,7 @@ import {
 import { resolvePath, diskPathOf, statusAt } from './paths.ts';
 
 /** The maximum duration of a sync. Syncs take time so that a premature reply can arrive before the sync ends. */
-const MAX_SYNC_DURATION = 2 * MILLISECOND;
+const MAX_SYNC_DURATION_NS = 2 * MILLISECOND;
 const SEEK_CUR = 1;
 const O_PATH = 0x200000;
 const SYNCFS = syscallNumber('syncfs');
@@ -174,12 +174,12 @@ function* syncFile(world: World, file: OpenFile | undefined, range?: Range): Tas
     return yield* file.disk.runOperation(toFileOperation(file, 'sync'), () =>
       file.disk.sync(file, randomSyncDeadline(world), range),
     );
-  yield { until: randomSyncDeadline(world), ignoresSignals: true };
+  yield { deadline: randomSyncDeadline(world), ignoresSignals: true };
   return 0;
 }
 
 function randomSyncDeadline({ clock, streams }: World): number {
-  return clock.deadlineAfter(streams.syncs.int(MAX_SYNC_DURATION));
+  return clock.deadlineAfter(streams.syncs.int(MAX_SYNC_DURATION_NS));
 }
 
 function toFileOperation({ disk, id }: OpenFile, operation: 'write' | 'sync'): FileOperation | undefined {

@@ -55,11 +55,11 @@ export function* openFifo(
     if (!hasPartner && (yield { channel: `fifo ${inode} ${mode}` }) === 'signal')
       return interruptedResult(thread);
     // The partner may have closed its end again, so the tracer stands in for it. It may also have removed the name.
-    const both = sys.openat(0, Buffer.from(`/proc/self/fd/${end}\0`), O_RDWR);
+    const readWriteFd = sys.openat(0, Buffer.from(`/proc/self/fd/${end}\0`), O_RDWR);
     const fd = thread.execute(
       statusAt(location)?.inode === inode ? undefined : redirect(`/proc/${process.pid}/fd/${end}`),
     );
-    sys.close(both);
+    sys.close(readWriteFd);
     return fd;
   } finally {
     sys.close(end);

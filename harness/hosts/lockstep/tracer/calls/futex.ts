@@ -7,7 +7,7 @@ import { PASS_THROUGH, RESTART, type Outcome, type Task, type Thread } from '../
 import type { World } from '../world/world.ts';
 import { stepHandler, type HandlerTable } from './handler.ts';
 
-const OPERATION = {
+const FUTEX_OPERATION = {
   wait: 0,
   wake: 1,
   requeue: 3,
@@ -24,9 +24,9 @@ const OPERATION = {
 } as const;
 const [PRIVATE, CLOCK_REALTIME] = [128, 256];
 const OPERATIONS_WITH_CLOCK: readonly number[] = [
-  OPERATION.waitBits,
-  OPERATION.waitToRequeue,
-  OPERATION.lockWithClock,
+  FUTEX_OPERATION.waitBits,
+  FUTEX_OPERATION.waitToRequeue,
+  FUTEX_OPERATION.lockWithClock,
 ];
 /** The bits of the word of a priority-inheriting mutex. */
 const [WAITERS, OWNER_DIED, OWNER] = [1 << 31, 1 << 30, (1 << 30) - 1];
@@ -44,11 +44,11 @@ function futex(thread: Thread, world: World): Outcome | Task {
     return { process, address: thread.arg(index), isPrivate: (flags & PRIVATE) !== 0 };
   };
   const deadline = (): number => {
-    const id = (flags & CLOCK_REALTIME) !== 0 || operation === OPERATION.lock ? REALTIME : MONOTONIC;
+    const id = (flags & CLOCK_REALTIME) !== 0 || operation === FUTEX_OPERATION.lock ? REALTIME : MONOTONIC;
     return timeout === 0 ? Infinity : clock.deadlineAt(id, process.group, memory, timeout);
   };
   switch (operation) {
-    case OPERATION.wait:
+    case FUTEX_OPERATION.wait:
       return waitOnFutex(
         thread,
         world,
@@ -56,34 +56,34 @@ function futex(thread: Thread, world: World): Outcome | Task {
         ANY_BITS,
         timeout === 0 ? Infinity : clock.deadlineAfter(memory.duration(timeout)),
       );
-    case OPERATION.waitBits:
+    case FUTEX_OPERATION.waitBits:
       return thread.int(5) === 0
         ? -errno.EINVAL
         : waitOnFutex(thread, world, at(0), thread.int(5), deadline());
-    case OPERATION.wake:
+    case FUTEX_OPERATION.wake:
       return futexes.wake(at(0), Math.max(1, value));
-    case OPERATION.wakeBits:
+    case FUTEX_OPERATION.wakeBits:
       return thread.int(5) === 0 ? -errno.EINVAL : futexes.wake(at(0), Math.max(1, value), thread.int(5));
-    case OPERATION.compareRequeue:
-    case OPERATION.requeue:
+    case FUTEX_OPERATION.compareRequeue:
+    case FUTEX_OPERATION.requeue:
       if (value < 0 || thread.int(3) < 0) return -errno.EINVAL;
-      if (operation === OPERATION.compareRequeue && readFutexWord(thread, at(0)) !== thread.int(5))
+      if (operation === FUTEX_OPERATION.compareRequeue && readFutexWord(thread, at(0)) !== thread.int(5))
         return -errno.EAGAIN;
       return futexes.wake(at(0), value) + futexes.requeue(at(0), at(4), thread.int(3));
-    case OPERATION.wakeOp:
+    case FUTEX_OPERATION.wakeOp:
       return wakeAndUpdate(thread, world, at(0), at(4));
-    case OPERATION.lock:
-    case OPERATION.lockWithClock:
+    case FUTEX_OPERATION.lock:
+    case FUTEX_OPERATION.lockWithClock:
       return lockFutex(thread, world, at(0), deadline());
-    case OPERATION.tryLock:
+    case FUTEX_OPERATION.tryLock:
       return tryLock(thread, world, at(0));
-    case OPERATION.unlock:
+    case FUTEX_OPERATION.unlock:
       if ((readFutexWord(thread, at(0)) & OWNER) !== thread.tid) return -errno.EPERM;
       memory.store(thread.arg(0), encodeInts(0));
       futexes.wake(at(0), Infinity);
       return 0;
-    case OPERATION.waitToRequeue:
-    case OPERATION.requeueToLock:
+    case FUTEX_OPERATION.waitToRequeue:
+    case FUTEX_OPERATION.requeueToLock:
       return world.refusals.refuse(thread, errno.ENOSYS);
     default:
       return -errno.ENOSYS;
@@ -120,7 +120,7 @@ function tryLock(thread: Thread, { threads }: World, futex: Futex): number {
   return 0;
 }
 
-function* lockFutex(thread: Thread, world: World, futex: Futex, until: number): Task {
+function* lockFutex(thread: Thread, world: World, futex: Futex, deadline: number): Task {
   for (;;) {
     const result = tryLock(thread, world, futex);
     if (result !== -errno.EAGAIN) return result;
@@ -133,7 +133,7 @@ function* lockFutex(thread: Thread, world: World, futex: Futex, until: number): 
     thread.memory.store(futex.address, encodeInts(waiter.expected));
     world.futexes.add(waiter);
     try {
-      const wakeup = yield { until };
+      const wakeup = yield { deadline };
       if (wakeup !== 'ready') return wakeup === 'signal' ? RESTART : -errno.ETIMEDOUT;
     } finally {
       world.futexes.remove(waiter);
@@ -141,13 +141,19 @@ function* lockFutex(thread: Thread, world: World, futex: Futex, until: number): 
   }
 }
 
-function* waitOnFutex(thread: Thread, { futexes }: World, futex: Futex, bits: number, until: number): Task {
+function* waitOnFutex(
+  thread: Thread,
+  { futexes }: World,
+  futex: Futex,
+  bits: number,
+  deadline: number,
+): Task {
   const expected = thread.int(2);
   if (readFutexWord(thread, futex) !== expected) return -errno.EAGAIN;
   const waiter: Waiter = { thread, futex, expected, bits };
   futexes.add(waiter);
   try {
-    const wakeup = yield { until };
+    const wakeup = yield { deadline };
     if (wakeup !== 'signal') return wakeup === 'ready' ? 0 : -errno.ETIMEDOUT;
     // A signal ended the wait. Without a timeout, let the kernel run the call and decide whether to restart it after
     // the handler. With a timeout, return EINTR, because the kernel would measure the timeout in real time.

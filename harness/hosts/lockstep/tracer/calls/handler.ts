@@ -56,9 +56,13 @@ export function* waitUntilReady(wait: Wait & Required<Pick<Wait, 'descriptors'>>
   }
 }
 
-/** Like `waitUntilReady`, for a call on one descriptor. `until` is the end of a socket's timeout. */
-export function waitForDescriptor(descriptor: Descriptor, events: number, until: number): Task<Wakeup> {
-  return waitUntilReady({ descriptors: [[descriptor, events]], until, failsAfterStop: until !== Infinity });
+/** Like `waitUntilReady`, for a call on one descriptor. `deadline` is the end of a socket's timeout. */
+export function waitForDescriptor(descriptor: Descriptor, events: number, deadline: number): Task<Wakeup> {
+  return waitUntilReady({
+    descriptors: [[descriptor, events]],
+    deadline,
+    failsAfterStop: deadline !== Infinity,
+  });
 }
 
 function isAnyReady(descriptors: NonNullable<Wait['descriptors']>): boolean {
@@ -108,6 +112,6 @@ export function perOwnerState<State>(create: () => State): (owner: object) => St
 }
 
 /** Waits, by default for 1 ms, and then restarts a call whose non-blocking attempt through `Thread.execute` failed. */
-export function* retry({ clock }: World, wait: Wait = { until: clock.deadlineAfter(MILLISECOND) }): Task {
+export function* retry({ clock }: World, wait: Wait = { deadline: clock.deadlineAfter(MILLISECOND) }): Task {
   return (yield wait) === 'signal' ? -ERESTARTSYS : RESTART;
 }

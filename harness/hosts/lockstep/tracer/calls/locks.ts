@@ -24,7 +24,7 @@ const SEMBUF = { size: 6, flags: 4 } as const;
 const MAX_OPERATIONS = 500;
 const SEMAPHORE_CHANGED = 'semaphore changed';
 /** `semctl` and the end of a process also change semaphores, without the tracer noticing. */
-const SEMAPHORE_RETRY_INTERVAL = 10 * MILLISECOND;
+const SEMAPHORE_RETRY_INTERVAL_NS = 10 * MILLISECOND;
 
 /** A process that waits for a record lock. */
 interface LockWait {
@@ -86,7 +86,8 @@ export function* waitForRecordLock(thread: Thread, world: World): Task {
         });
         if (wouldDeadlock(waits, process.pid)) return -errno.EDEADLK;
       }
-      if ((yield { until: clock.deadlineAfter(MILLISECOND) }) === 'signal') return interruptedResult(thread);
+      if ((yield { deadline: clock.deadlineAfter(MILLISECOND) }) === 'signal')
+        return interruptedResult(thread);
     }
   } finally {
     waits.delete(process.pid);
@@ -98,12 +99,12 @@ export function* waitForRecordLock(thread: Thread, world: World): Task {
  * may have released its lock since.
  */
 function wouldDeadlock(waits: ReadonlyMap<number, LockWait>, pid: number): boolean {
-  const own = waits.get(pid)!;
-  let wait = own;
+  const ownWait = waits.get(pid)!;
+  let wait = ownWait;
   for (let length = 0; length < waits.size; length++) {
     if (wait.holder === pid) return true;
     const next = waits.get(wait.holder);
-    if (next === undefined || next.since > own.since || next.checkedAt < own.since) return false;
+    if (next === undefined || next.since > ownWait.since || next.checkedAt < ownWait.since) return false;
     wait = next;
   }
   return false;
@@ -126,7 +127,7 @@ function* operateSemaphores(thread: Thread, { clock, threads }: World): Task {
     if (result !== -errno.EAGAIN || !mayWait || clock.now >= until) return result;
     const wakeup = yield {
       channel: SEMAPHORE_CHANGED,
-      until: Math.min(until, clock.deadlineAfter(SEMAPHORE_RETRY_INTERVAL)),
+      deadline: Math.min(until, clock.deadlineAfter(SEMAPHORE_RETRY_INTERVAL_NS)),
       failsAfterStop: true,
     };
     if (wakeup === 'signal') return -errno.EINTR;

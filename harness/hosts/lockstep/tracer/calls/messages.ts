@@ -70,7 +70,7 @@ export function readMessageHeader({ memory }: Thread, address: number): Required
 }
 
 /**
- * Lets the thread send or receive, without blocking, the part of a message that follows its first `done` bytes. Returns
+ * Lets the thread send or receive, without blocking, the part of a message that follows its first `transferredBytes` bytes. Returns
  * the result, and the address of the `msghdr` that was used.
  */
 export function transferPart(
@@ -78,10 +78,10 @@ export function transferPart(
   { clock }: World,
   syscall: number,
   { vectors, name = 0, nameLength = 0, control = 0, controlLength = 0 }: MessageHeader,
-  { done, flags }: { readonly done: number; readonly flags: number },
+  { transferredBytes, flags }: { readonly transferredBytes: number; readonly flags: number },
 ): readonly [result: number, header: number] {
   const rest: number[] = [];
-  let skipped = done;
+  let skipped = transferredBytes;
   for (const [address, length] of vectors) {
     if (length > skipped && rest.length < MAX_SCRATCH_VECTORS * 2)
       rest.push(address + skipped, length - skipped);

@@ -50,8 +50,8 @@ const withTimestamps = (handler: Handler, names: readonly PathArgument[], isNew 
     const { fileStatus } = world;
     const locations = thread.isDriver ? [] : names.map((name) => resolvePath(thread, name));
     const inodes = (): (string | undefined)[] =>
-      locations.map((each) => statusAt(each, AT_SYMLINK_NOFOLLOW)?.inode);
-    const [before, folders] = [inodes(), locations.map((each) => statusAt(parentOf(each))?.inode)];
+      locations.map((location) => statusAt(location, AT_SYMLINK_NOFOLLOW)?.inode);
+    const [before, folders] = [inodes(), locations.map((location) => statusAt(parentOf(location))?.inode)];
     const result = yield* serveNestedCall(thread, thread.syscall, {}, () => handler.handle(thread, world));
     if (result < 0) return result;
     for (const folder of folders) fileStatus.onWrite(folder);

@@ -22,11 +22,11 @@ export interface PathArgument {
 
 /** Returns a path through which the tracer reaches the same file. */
 export function pathOf(thread: Thread, { path, folder }: PathArgument): string {
-  const given = thread.memory.string(thread.arg(path));
-  if (given.startsWith('/')) return given;
+  const rawPath = thread.memory.string(thread.arg(path));
+  if (rawPath.startsWith('/')) return rawPath;
   const fd = folder === undefined ? AT_FDCWD : thread.int(folder);
   const start = fd === AT_FDCWD ? undefined : thread.process.descriptors.get(fd)?.path;
-  return `${start ?? `/proc/${thread.tid}/cwd`}/${given}`;
+  return `${start ?? `/proc/${thread.tid}/cwd`}/${rawPath}`;
 }
 
 /** Removes `.` and `..` from a result of `pathOf`. Symbolic links are kept, except that to the working directory. */
@@ -59,20 +59,23 @@ export interface Status {
 }
 
 export function resolvePath(thread: Thread, { path, folder }: PathArgument): Location {
-  const given = thread.arg(path) === 0 ? '' : thread.memory.path(thread.arg(path)).toString('latin1');
+  const rawPath = thread.arg(path) === 0 ? '' : thread.memory.path(thread.arg(path)).toString('latin1');
   const fd = folder === undefined ? AT_FDCWD : thread.int(folder);
-  const own = `/proc/${thread.tid}`;
+  const procFolder = `/proc/${thread.tid}`;
   const at = (start: number, text: string): Location => ({
     folder: start,
     path: Buffer.from(`${text}\0`, 'latin1'),
   });
-  if (given.startsWith('/')) {
-    const alias = /^\/(?:proc\/(?:thread-)?self|dev(?=\/fd\/))/.exec(given)?.[0];
-    return at(AT_FDCWD, alias === undefined ? `${own}/root${given}` : own + given.slice(alias.length));
+  if (rawPath.startsWith('/')) {
+    const alias = /^\/(?:proc\/(?:thread-)?self|dev(?=\/fd\/))/.exec(rawPath)?.[0];
+    return at(
+      AT_FDCWD,
+      alias === undefined ? `${procFolder}/root${rawPath}` : procFolder + rawPath.slice(alias.length),
+    );
   }
   return fd === AT_FDCWD
-    ? at(fd, `${own}/cwd/${given}`)
-    : at(thread.process.descriptors.get(fd)?.fd ?? -1, given);
+    ? at(fd, `${procFolder}/cwd/${rawPath}`)
+    : at(thread.process.descriptors.get(fd)?.fd ?? -1, rawPath);
 }
 
 /** Returns the folder that holds the last part of a path. */

@@ -32,7 +32,10 @@ export const pollCalls: HandlerTable = {
   poll: pollingHandler(2, function* (thread, world) {
     const descriptors = polledDescriptors(thread);
     if (descriptors === undefined) return PASS_THROUGH;
-    const wakeup = yield* waitUntilReady({ descriptors, until: deadlineFromMilliseconds(thread, world, 2) });
+    const wakeup = yield* waitUntilReady({
+      descriptors,
+      deadline: deadlineFromMilliseconds(thread, world, 2),
+    });
     // The wait may end for a signal or because the descriptor was closed, so the kernel must not start its own.
     if (wakeup === 'ready' && !descriptors.some(([{ isDetached }]) => isDetached)) return PASS_THROUGH;
     const result = thread.execute({ 2: 0 });
@@ -40,14 +43,14 @@ export const pollCalls: HandlerTable = {
     return wakeup === 'signal' ? -ERESTARTNOHAND : 0;
   }),
   ppoll: stepHandler(function* (thread, world) {
-    const [descriptors, mask, until] = [
+    const [descriptors, mask, deadline] = [
       polledDescriptors(thread),
       signalMaskArgument(thread, 3),
       deadlineFromTimespec(thread, world, 2),
     ];
-    if (descriptors === undefined || until <= world.clock.now) return PASS_THROUGH;
-    yield* waitUntilReady({ descriptors, until, blocked: signalMaskAt(thread, mask) });
-    return pollWithoutWaiting(thread, world, until, 2, 1);
+    if (descriptors === undefined || deadline <= world.clock.now) return PASS_THROUGH;
+    yield* waitUntilReady({ descriptors, deadline, blockedSignals: signalMaskAt(thread, mask) });
+    return pollWithoutWaiting(thread, world, deadline, 2, 1);
   }),
   select: stepHandler((thread, world) => select(thread, world, 1000, 0)),
   pselect6: stepHandler((thread, world) => select(thread, world, 1, indirectMaskAt(thread, thread.arg(5)))),
@@ -91,11 +94,16 @@ function deadlineFromTimespec(thread: Thread, { clock }: World, index: number, u
   return clock.deadlineAfter(readLong(timeval) * SECOND + readLong(timeval, 8) * unit);
 }
 
-function* epoll(thread: Thread, { clock }: World, until: number, mask: number): Task {
+function* epoll(thread: Thread, { clock }: World, deadline: number, mask: number): Task {
   const descriptor = thread.descriptor(0);
-  if (descriptor?.isEpoll !== true || thread.int(2) <= 0 || until <= clock.now) return PASS_THROUGH;
-  const blocked = signalMaskAt(thread, mask);
-  const wait = { descriptors: [[descriptor, POLLIN]], until, blocked, failsAfterStop: true } as const;
+  if (descriptor?.isEpoll !== true || thread.int(2) <= 0 || deadline <= clock.now) return PASS_THROUGH;
+  const blockedSignals = signalMaskAt(thread, mask);
+  const wait = {
+    descriptors: [[descriptor, POLLIN]],
+    deadline,
+    blockedSignals,
+    failsAfterStop: true,
+  } as const;
   const wakeup = yield* waitUntilReady(wait);
   if (wakeup === 'signal' && !isInterrupted(thread, wait)) return -errno.EINTR;
   return wakeup === 'timeout' || (descriptor.isDetached && wakeup === 'ready') ? 0 : PASS_THROUGH;
@@ -109,16 +117,20 @@ function* select(thread: Thread, world: World, unit: number, mask: number): Task
     const address = thread.arg(index + 1);
     return address === 0 ? [] : [{ events, address, bits: memory.load(address, Math.ceil(count / 8)) }];
   });
-  const wanted: [number, number][] = [];
+  const requestedEvents: [number, number][] = [];
   for (const { events, bits } of sets)
     for (let fd = 0; fd < count; fd++)
-      if ((bits[fd >> 3]! & (1 << (fd & 7))) !== 0) wanted.push([fd, events]);
-  const until = deadlineFromTimespec(thread, world, 4, unit);
-  let descriptors = descriptorsToWatch(thread, wanted);
-  if (descriptors === undefined || until <= world.clock.now) return PASS_THROUGH;
+      if ((bits[fd >> 3]! & (1 << (fd & 7))) !== 0) requestedEvents.push([fd, events]);
+  const deadline = deadlineFromTimespec(thread, world, 4, unit);
+  let descriptors = descriptorsToWatch(thread, requestedEvents);
+  if (descriptors === undefined || deadline <= world.clock.now) return PASS_THROUGH;
   for (;;) {
-    const wakeup = yield* waitUntilReady({ descriptors, until, blocked: signalMaskAt(thread, mask) });
-    const result = pollWithoutWaiting(thread, world, until, 4, unit);
+    const wakeup = yield* waitUntilReady({
+      descriptors,
+      deadline,
+      blockedSignals: signalMaskAt(thread, mask),
+    });
+    const result = pollWithoutWaiting(thread, world, deadline, 4, unit);
     if (result !== 0 || wakeup !== 'ready') return result;
     // `poll` always reports a hang-up, but `select` does so only in the set of readable descriptors.
     descriptors = descriptors.filter(([each, events]) => each.fd >= 0 && !each.isReady(events));
@@ -144,10 +156,11 @@ function polledDescriptors(thread: Thread): WatchedDescriptors | undefined {
   const count = thread.int(1);
   if (count < 0 || count > MAX_DESCRIPTORS) return undefined;
   const entries = thread.memory.load(thread.arg(0), count * 8);
-  const wanted: [number, number][] = [];
+  const requestedEvents: [number, number][] = [];
   for (let at = 0; at < entries.length; at += 8)
-    if (entries.readInt32LE(at) >= 0) wanted.push([entries.readInt32LE(at), entries.readUInt16LE(at + 4)]);
-  return descriptorsToWatch(thread, wanted);
+    if (entries.readInt32LE(at) >= 0)
+      requestedEvents.push([entries.readInt32LE(at), entries.readUInt16LE(at + 4)]);
+  return descriptorsToWatch(thread, requestedEvents);
 }
 
 /** Programs pass the limit of open files to `select`, which ignores the numbers beyond the table of descriptors. */
@@ -157,13 +170,13 @@ function tableSizeOf({ tid }: Thread): number {
 
 function descriptorsToWatch(
   { process }: Thread,
-  wanted: readonly [number, number][],
+  requestedEvents: readonly [number, number][],
 ): WatchedDescriptors | undefined {
-  const watched: WatchedDescriptors = [];
-  for (const [fd, events] of wanted) {
+  const watchedDescriptors: WatchedDescriptors = [];
+  for (const [fd, events] of requestedEvents) {
     const descriptor = process.descriptors.get(fd);
     if (descriptor === undefined) return undefined;
-    watched.push([descriptor, events]);
+    watchedDescriptors.push([descriptor, events]);
   }
-  return watched;
+  return watchedDescriptors;
 }

@@ -83,7 +83,8 @@ export const priorityCalls: HandlerTable = {
 
 /** A thread's folder in `/proc` belongs to its effective user. */
 const isRoot = ({ tid }: Thread): boolean => process.getuid!() === 0 && statSync(`/proc/${tid}`).uid === 0;
-const niceOf = (wanted: number): number => Math.min(Math.max(wanted, NICE_RANGE.least), NICE_RANGE.most);
+const niceOf = (requestedNice: number): number =>
+  Math.min(Math.max(requestedNice, NICE_RANGE.least), NICE_RANGE.most);
 
 /** Returns the threads that the first two arguments of `getpriority` name. */
 function selectedThreads(
@@ -94,7 +95,7 @@ function selectedThreads(
 ): readonly PriorityTarget[] {
   if (which < PRIO_PROCESS || which > PRIO_USER) throw new CallError(errno.EINVAL);
   const group = who === 0 ? sys.getpgid(thread.tid) : who;
-  const found = threads.all.filter(({ tid, process: { group: node } }) => {
+  const found = threads.allThreads.filter(({ tid, process: { group: node } }) => {
     if (which === PRIO_PROCESS) return tid === (who === 0 ? thread.tid : who);
     if (which === PRIO_PGRP) return sys.getpgid(tid) === group;
     return node === thread.process.group && (who === 0 || who === process.getuid!());

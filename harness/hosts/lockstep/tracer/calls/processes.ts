@@ -8,9 +8,9 @@ import type { World } from '../world/world.ts';
 import { quietHandler, retry, stepHandler, type HandlerTable } from './handler.ts';
 import { PRCTL } from './lists.ts';
 import { encodeRusage } from './machine.ts';
-import { waitForAttached } from './ptrace.ts';
+import { waitForAttachedThread } from './ptrace.ts';
 
-const WAIT = { noHang: 1, stopped: 2, continued: 8, keep: 0x1000000 } as const;
+const WAIT_FLAGS = { noHang: 1, stopped: 2, continued: 8, keep: 0x1000000 } as const;
 const ID_TYPE = { all: 0, pid: 1, group: 2, pidfd: 3 } as const;
 const CONTINUED_STATUS = 0xffff;
 /** Offsets in `siginfo_t`, and its size. */
@@ -20,7 +20,7 @@ export const processCalls: HandlerTable = {
   'exit exit_group': stepHandler(() => PASS_THROUGH),
   // Traced only so that threads can be held in processes that share memory.
   shmat: quietHandler(() => PASS_THROUGH),
-  wait4: stepHandler((thread, world) => waitForAttached(thread) ?? waitForStatus(thread, world)),
+  wait4: stepHandler((thread, world) => waitForAttachedThread(thread) ?? waitForStatus(thread, world)),
   waitid: stepHandler(waitForInfo),
   // The seccomp filter stops `prctl` only for these two options.
   prctl: quietHandler((thread) => {
@@ -33,11 +33,11 @@ export const processCalls: HandlerTable = {
 
 function waitForStatus(thread: Thread, world: World): number | Task {
   const [pid, options] = [thread.int(0), thread.int(2)];
-  const result = thread.execute({ 2: options | WAIT.noHang });
+  const result = thread.execute({ 2: options | WAIT_FLAGS.noHang });
   if (result !== 0) return replaceChildUsage(thread, result, thread.arg(3), result);
   const change = takeChildStateChange(thread, world, pid, options);
   if (change === undefined)
-    return (options & WAIT.noHang) === 0 ? retry(world, { channel: PROCESS_CHANGED }) : 0;
+    return (options & WAIT_FLAGS.noHang) === 0 ? retry(world, { channel: PROCESS_CHANGED }) : 0;
   const status = change.signal === signals.SIGCONT ? CONTINUED_STATUS : (change.signal << 8) | 0x7f;
   if (thread.arg(1) !== 0) thread.memory.store(thread.arg(1), encodeInts(status));
   return replaceChildUsage(thread, change.process.pid, thread.arg(3));
@@ -47,17 +47,17 @@ function waitForInfo(thread: Thread, world: World): number | Task {
   const [{ memory }, type, id, options] = [thread, thread.int(0), thread.int(1), thread.int(3)];
   const info =
     thread.arg(2) === 0 ? world.clock.placeInSharedPage(Buffer.alloc(SIGINFO_LAYOUT.size)) : thread.arg(2);
-  const result = thread.execute({ 2: info, 3: options | WAIT.noHang });
+  const result = thread.execute({ 2: info, 3: options | WAIT_FLAGS.noHang });
   if (result < 0) return result;
   const ended = memory.load(info + SIGINFO_LAYOUT.pid, 4).readInt32LE();
   if (ended !== 0)
-    return replaceChildUsage(thread, 0, thread.arg(4), (options & WAIT.keep) === 0 ? ended : 0);
+    return replaceChildUsage(thread, 0, thread.arg(4), (options & WAIT_FLAGS.keep) === 0 ? ended : 0);
   const pidfd = type === ID_TYPE.pidfd ? thread.descriptor(1) : undefined;
   const pid =
     { [ID_TYPE.all]: -1, [ID_TYPE.pid]: id, [ID_TYPE.group]: -id }[type] ?? Number(pidfd?.info('Pid'));
   const change = takeChildStateChange(thread, world, pid, options);
   if (change !== undefined) memory.store(info, encodeSignalInfo(change));
-  if (change !== undefined || (options & WAIT.noHang) !== 0)
+  if (change !== undefined || (options & WAIT_FLAGS.noHang) !== 0)
     return replaceChildUsage(thread, 0, thread.arg(4));
   return pidfd?.isBlocking === false ? -errno.EAGAIN : retry(world, { channel: PROCESS_CHANGED });
 }
@@ -70,11 +70,11 @@ function takeChildStateChange(
   options: number,
 ): JobChange | undefined {
   const isWanted = ({ process: child, signal }: JobChange): boolean =>
-    (options & (signal === signals.SIGCONT ? WAIT.continued : WAIT.stopped)) !== 0 &&
+    (options & (signal === signals.SIGCONT ? WAIT_FLAGS.continued : WAIT_FLAGS.stopped)) !== 0 &&
     (pid > 0
       ? child.pid === pid
       : pid === -1 || sys.getpgid(child.pid) === (-pid || sys.getpgid(process.pid)));
-  return jobs.takeChange(process, isWanted, (options & WAIT.keep) !== 0);
+  return jobs.takeChange(process, isWanted, (options & WAIT_FLAGS.keep) !== 0);
 }
 
 /** Replaces the real use of resources by child `pid`, which is 0 unless a child has ended. */

@@ -48,7 +48,7 @@ export const ptraceCalls: HandlerTable = {
 };
 
 /** Serves `wait4` for a thread that the caller has attached to. Returns undefined for any other. */
-export function waitForAttached(thread: Thread): number | undefined {
+export function waitForAttachedThread(thread: Thread): number | undefined {
   if (!attachedThreadsOf(thread.process).has(thread.int(0))) return undefined;
   if (thread.arg(1) !== 0) thread.memory.store(thread.arg(1), encodeInts((signals.SIGSTOP << 8) | 0x7f));
   return thread.int(0);

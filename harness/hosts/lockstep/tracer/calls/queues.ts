@@ -14,7 +14,7 @@ import { IPC_NOWAIT, withVirtualTimes } from './locks.ts';
 
 const QUEUE_CHANGED = 'message queue changed';
 /** `msgctl` can also end a wait, without the tracer noticing. */
-const RETRY_INTERVAL = 10 * MILLISECOND;
+const RETRY_INTERVAL_NS = 10 * MILLISECOND;
 /** The offsets of the times in `msqid_ds`. */
 const TIME_OFFSETS = [48, 56, 64];
 
@@ -27,7 +27,7 @@ const systemVQueueHandler = (flagsAt: 3 | 4, wouldBlock: number): Handler =>
       if (result >= 0) threads.notify(QUEUE_CHANGED);
       if (result === -errno.EINVAL && hasWaited) return -errno.EIDRM;
       if (result !== -wouldBlock || (flags & IPC_NOWAIT) !== 0) return result;
-      if ((yield { channel: QUEUE_CHANGED, until: clock.deadlineAfter(RETRY_INTERVAL) }) === 'signal')
+      if ((yield { channel: QUEUE_CHANGED, deadline: clock.deadlineAfter(RETRY_INTERVAL_NS) }) === 'signal')
         return -errno.EINTR;
     }
   });
@@ -36,12 +36,12 @@ const systemVQueueHandler = (flagsAt: 3 | 4, wouldBlock: number): Handler =>
 const posixQueueHandler = (events: number): Handler =>
   stepHandler(function* (thread, { clock }): Task {
     const [queue, timeout, { group }] = [thread.descriptor(0), thread.arg(4), thread.process];
-    const until = timeout === 0 ? Infinity : clock.deadlineAt(REALTIME, group, thread.memory, timeout);
+    const deadline = timeout === 0 ? Infinity : clock.deadlineAt(REALTIME, group, thread.memory, timeout);
     for (;;) {
       const result = thread.execute({ 4: clock.zeroTimeoutAddress });
-      if (result !== -errno.ETIMEDOUT || queue === undefined || clock.now >= until) return result;
+      if (result !== -errno.ETIMEDOUT || queue === undefined || clock.now >= deadline) return result;
       // The deadline is absolute, so the call can be restarted.
-      if ((yield* waitUntilReady({ descriptors: [[queue, events]], until })) === 'signal')
+      if ((yield* waitUntilReady({ descriptors: [[queue, events]], deadline })) === 'signal')
         return interruptedResult(thread);
     }
   });

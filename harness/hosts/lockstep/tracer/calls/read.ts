@@ -109,8 +109,9 @@ function* readWhenReady(thread: Thread, { clock }: World, descriptor: Descriptor
     const result = descriptor.withoutBlocking(() => thread.execute());
     if (result !== -errno.EAGAIN) return result;
   }
-  const until = descriptor.kind === 'terminal' ? clock.deadlineAfter(terminalTimeout(descriptor)) : Infinity;
-  const wakeup = yield* waitUntilReady({ descriptors: [[descriptor, POLLIN]], until });
+  const deadline =
+    descriptor.kind === 'terminal' ? clock.deadlineAfter(terminalTimeout(descriptor)) : Infinity;
+  const wakeup = yield* waitUntilReady({ descriptors: [[descriptor, POLLIN]], deadline });
   if (wakeup !== 'ready') return wakeup === 'signal' ? interruptedResult(thread) : 0;
   return descriptor.isDetached ? readOnBehalfOf(thread, descriptor, vectors) : PASS_THROUGH;
 }

@@ -63,15 +63,16 @@ export function* receive(
 ): Task {
   const wantsAll = (flags & MSG.waitAll) !== 0 && socketTypeOf(socket).isStream;
   if (socket.isReady() ? !wantsAll : receiveFailsImmediately(socket)) return PASS_THROUGH;
-  const until = world.clock.deadlineAfter(timeoutOf(socket, 'receiveTimeout'));
-  const wakeup = yield* waitForDescriptor(socket, POLLIN, until);
-  if (wakeup !== 'ready') return wakeup === 'signal' ? interruptedResult(thread, until) : -errno.EAGAIN;
+  const deadline = world.clock.deadlineAfter(timeoutOf(socket, 'receiveTimeout'));
+  const wakeup = yield* waitForDescriptor(socket, POLLIN, deadline);
+  if (wakeup !== 'ready') return wakeup === 'signal' ? interruptedResult(thread, deadline) : -errno.EAGAIN;
   if (socket.isDetached) return readOnBehalfOf(thread, socket, envelope.vectors);
   if (!wantsAll || hasEnoughData(socket, envelope)) return PASS_THROUGH;
-  if ((flags & MSG.peek) === 0) return yield* receiveAll(thread, world, socket, envelope, { flags, until });
+  if ((flags & MSG.peek) === 0)
+    return yield* receiveAll(thread, world, socket, envelope, { flags, deadline });
   // A socket is readable as soon as one byte has arrived, so the tracer cannot wait for the rest.
-  while (socketTypeOf(socket).isInternet && !hasEnoughData(socket, envelope) && world.clock.now < until)
-    if ((yield { until: world.clock.deadlineAfter(MILLISECOND) }) === 'signal') break;
+  while (socketTypeOf(socket).isInternet && !hasEnoughData(socket, envelope) && world.clock.now < deadline)
+    if ((yield { deadline: world.clock.deadlineAfter(MILLISECOND) }) === 'signal') break;
   return socket.withoutBlocking(() => thread.execute());
 }
 
@@ -96,25 +97,25 @@ function* receiveAll(
   world: World,
   socket: Descriptor,
   envelope: MessageHeader & { readonly header?: number },
-  { flags, until }: { readonly flags: number; readonly until: number },
+  { flags, deadline }: { readonly flags: number; readonly deadline: number },
 ): Task {
   const { memory } = thread;
   const { header, vectors } = envelope;
   // The first part is the program's own call, which also returns the sender's address.
-  let done = socket.withoutBlocking(() => thread.execute());
+  let transferredBytes = socket.withoutBlocking(() => thread.execute());
   // A stream ends a message after the part that carries descriptors.
   const hasDescriptors = (): boolean =>
     header !== undefined &&
     passedDescriptors(controlMessages(thread, readMessageHeader(thread, header))).length > 0;
-  while (done > 0 && done < totalLength(vectors) && !hasDescriptors()) {
-    if ((yield* waitForDescriptor(socket, POLLIN, until)) !== 'ready' || socket.isDetached) break;
-    const [received, used] = transferPart(thread, world, RECVMSG, envelope, { done, flags });
+  while (transferredBytes > 0 && transferredBytes < totalLength(vectors) && !hasDescriptors()) {
+    if ((yield* waitForDescriptor(socket, POLLIN, deadline)) !== 'ready' || socket.isDetached) break;
+    const [received, used] = transferPart(thread, world, RECVMSG, envelope, { transferredBytes, flags });
     if (received <= 0) break;
-    done += received;
+    transferredBytes += received;
     if (header !== undefined)
       memory.store(header + MSGHDR_LAYOUT.controlLength, memory.load(used + MSGHDR_LAYOUT.controlLength, 12));
   }
-  return done;
+  return transferredBytes;
 }
 
 function receiveMessage(thread: Thread, world: World): Outcome | Task {

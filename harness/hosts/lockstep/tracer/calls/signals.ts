@@ -36,13 +36,15 @@ export const signalCalls: HandlerTable = {
       return world.refusals.refuse(thread, errno.EPERM);
     const all = [...world.threads.processes.values()];
     const group = pid === 0 ? sys.getpgid(thread.process.pid) : -pid;
-    const named =
+    const targetProcess =
       pid > 0 ? (world.threads.processes.get(pid) ?? world.threads.find(pid)?.process) : undefined;
     return send(
       thread,
       world,
       signal,
-      all.filter((each) => (pid > 0 ? each === named : sys.getpgid(each.pid) === group)),
+      all.filter((candidate) =>
+        pid > 0 ? candidate === targetProcess : sys.getpgid(candidate.pid) === group,
+      ),
     );
   }),
   // The seccomp filter stops this call only if it sets an action.
@@ -68,15 +70,20 @@ export const signalCalls: HandlerTable = {
     return PASS_THROUGH;
   }),
   rt_sigsuspend: stepHandler(function* (thread): Task {
-    if (thread.arg(0) !== 0) yield { blocked: signalMaskAt(thread, signalMaskArgument(thread, 0)) };
+    if (thread.arg(0) !== 0) yield { blockedSignals: signalMaskAt(thread, signalMaskArgument(thread, 0)) };
     return PASS_THROUGH;
   }),
   rt_sigtimedwait: stepHandler(function* (thread, { clock, jobs }) {
     if (thread.arg(0) === 0 || thread.arg(3) !== 8) return PASS_THROUGH;
-    const until = thread.arg(2) === 0 ? Infinity : clock.deadlineAfter(thread.memory.duration(thread.arg(2)));
+    const deadline =
+      thread.arg(2) === 0 ? Infinity : clock.deadlineAfter(thread.memory.duration(thread.arg(2)));
     // Check for a pending signal even if no process sent one, because the kernel raises some itself, such as SIGPIPE.
     thread.mayHaveSignal = true;
-    const wait = { until, awaited: signalMaskAt(thread, thread.arg(0)) ?? 0n, failsAfterStop: true };
+    const wait = {
+      deadline,
+      awaitedSignals: signalMaskAt(thread, thread.arg(0)) ?? 0n,
+      failsAfterStop: true,
+    };
     if ((yield wait) !== 'signal') return -errno.EAGAIN;
     const result = thread.execute({ 2: clock.zeroTimeoutAddress });
     if (result > 0 && thread.arg(1) !== 0) {
@@ -136,7 +143,7 @@ function observesSigcont(thread: Thread): boolean {
 
 /** The wait cannot end while the process is stopped. */
 function* waitUntilContinued({ clock }: World): Task {
-  yield { until: clock.now, ignoresSignals: true };
+  yield { deadline: clock.now, ignoresSignals: true };
   return 0;
 }
 

@@ -22,8 +22,8 @@ import { TCP_OPTION } from './lists.ts';
 
 /** A large listen backlog, because a full queue drops handshakes, which the kernel would retry in real time. */
 const BACKLOG = 4096;
-const CONNECT_TIMEOUT = 127 * SECOND;
-const CONNECT_RETRY_INTERVAL = 10 * MILLISECOND;
+const CONNECT_TIMEOUT_NS = 127 * SECOND;
+const CONNECT_RETRY_INTERVAL_NS = 10 * MILLISECOND;
 const SHUT_RD = 0;
 const TCP_INFO = 11;
 const MAX_ADDRESS_LENGTH = 128;
@@ -169,14 +169,14 @@ function* connectWhenHealed(
   link: LinkState,
 ): Task {
   const timeout = timeoutOf(socket, 'sendTimeout');
-  const until = clock.deadlineAfter(Math.min(timeout, CONNECT_TIMEOUT));
+  const until = clock.deadlineAfter(Math.min(timeout, CONNECT_TIMEOUT_NS));
   while (network.cutModeEitherWay(link) === 'stall') {
     if (socket.isDetached) return -errno.EBADF;
     // After the socket's own timeout, the attempt goes on as that of a non-blocking socket.
-    if (clock.now >= until && timeout < CONNECT_TIMEOUT)
+    if (clock.now >= until && timeout < CONNECT_TIMEOUT_NS)
       return socket.withoutBlocking(() => network.connectLater(socket, address, link));
     if (clock.now >= until) return -errno.ETIMEDOUT;
-    if ((yield { until: clock.deadlineAfter(CONNECT_RETRY_INTERVAL) }) === 'signal')
+    if ((yield { deadline: clock.deadlineAfter(CONNECT_RETRY_INTERVAL_NS) }) === 'signal')
       return interruptedResult(thread, timeout);
   }
   return network.cutModeEitherWay(link) === undefined ? PASS_THROUGH : -errno.ECONNREFUSED;

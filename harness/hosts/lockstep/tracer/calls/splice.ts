@@ -16,7 +16,7 @@ import {
   waitUntilReady,
   type HandlerTable,
 } from './handler.ts';
-import { writeSome, writeStream } from './streams.ts';
+import { writeWithoutBlocking, writeStream } from './streams.ts';
 
 const SPLICE_F = { nonblock: 2, all: 15 } as const;
 const SEEK_SET = 0;
@@ -137,7 +137,7 @@ function retryUntilTransferred(
           // A pipe does not block if the call's other pipe is non-blocking.
           const isPipeNonblocking =
             (flags & SPLICE_F.nonblock) !== 0 ||
-            [source, target].some((each) => each.kind === 'pipe' && !each.isBlocking);
+            [source, target].some((descriptor) => descriptor.kind === 'pipe' && !descriptor.isBlocking);
           if (!side.isBlocking || (side.kind === 'pipe' && isPipeNonblocking)) return result;
           if (side.isReady(events)) return result;
           if ((yield* waitUntilReady({ descriptors: [[side, events]] })) === 'signal')
@@ -158,11 +158,13 @@ function peekSourceBytes(
   { source, target, sourcePointer, lengthArgument }: Transfer,
 ): Buffer {
   const offset = offsetOf(thread, source, sourcePointer);
-  const [wanted, { size }] = [thread.arg(lengthArgument), fstatSync(source.fd)];
+  const [requestedLength, { size }] = [thread.arg(lengthArgument), fstatSync(source.fd)];
   // Files in `/proc` have no size.
   const left = size === 0 ? MAX_BYTES.other : size - offset;
   const limit = target.isBlocking ? MAX_BYTES.blocking : MAX_BYTES.other;
-  const bytes = Buffer.allocUnsafe(Math.max(0, Math.min(wanted < 0 ? limit : wanted, left, limit)));
+  const bytes = Buffer.allocUnsafe(
+    Math.max(0, Math.min(requestedLength < 0 ? limit : requestedLength, left, limit)),
+  );
   return bytes.subarray(0, Math.max(0, sys.pread(source.fd, bytes, bytes.length, offset)));
 }
 
@@ -207,7 +209,7 @@ function spliceToSocket(thread: Thread, world: World, move: Transfer): number {
   const { source, target } = move;
   const bytes = peekPipe(source, thread.arg(move.lengthArgument));
   if (typeof bytes === 'number') return bytes;
-  const sent = writeSome(thread, world, target, bytes);
+  const sent = writeWithoutBlocking(thread, world, target, bytes);
   if (sent === -errno.EPIPE) return attemptTransfer(thread, move);
   if (sent <= 0) return sent;
   world.log.hashWrittenBytes(bytes.subarray(0, sent));

@@ -20,7 +20,7 @@ export function isBlocking(descriptor: Descriptor, flags: number): boolean {
 }
 
 /** Waits in real time, so that a slow reader outside the run cannot change the schedule. */
-export function writeExternal(descriptor: Descriptor, bytes: Buffer): Outcome {
+export function writeToExternalReader(descriptor: Descriptor, bytes: Buffer): Outcome {
   for (let done = 0; done < bytes.length;) {
     const written = sys.write(descriptor.fd, bytes.subarray(done), bytes.length - done);
     if (written === -errno.EAGAIN) descriptor.isReady(POLLOUT, -1);
@@ -47,7 +47,7 @@ export function* writeStream(
 ): Task {
   const write = (part: Buffer): Task<number> =>
     writeInParts(thread, world, stream, { length: part.length, flags }, (done) =>
-      writeSome(thread, world, stream, part.subarray(done)),
+      writeWithoutBlocking(thread, world, stream, part.subarray(done)),
     );
   const { moments } = world.network;
   const isWatched =
@@ -76,7 +76,12 @@ function* writeWithInterruption(
 }
 
 /** Returns the number of bytes that `stream` has taken without blocking, or a negative error number. */
-export function writeSome(thread: Thread, world: World, stream: Descriptor, bytes: Buffer): number {
+export function writeWithoutBlocking(
+  thread: Thread,
+  world: World,
+  stream: Descriptor,
+  bytes: Buffer,
+): number {
   if (stream.kind === 'socket')
     return socketTypeOf(stream).isInternet ? world.network.sendStream(stream, bytes) : send(stream, bytes);
   const write = (): number => sys.write(stream.fd, bytes, bytes.length);
@@ -98,10 +103,10 @@ export function sendInThread(
   const length = totalLength(vectors);
   const fits = socketTypeOf(socket).isStream && length <= PIPE_BUF / 2;
   if (!isBlocking(socket, flags) || (fits && socket.isReady(POLLOUT))) return PASS_THROUGH;
-  return writeInParts(thread, world, socket, { length, flags }, (done) => {
+  return writeInParts(thread, world, socket, { length, flags }, (transferredBytes) => {
     if (socket.isDetached) return -errno.EBADF;
-    if (done === 0) return socket.withoutBlocking(() => thread.execute());
-    return transferPart(thread, world, SENDMSG, { vectors }, { done, flags })[0];
+    if (transferredBytes === 0) return socket.withoutBlocking(() => thread.execute());
+    return transferPart(thread, world, SENDMSG, { vectors }, { transferredBytes, flags })[0];
   });
 }
 
@@ -125,7 +130,7 @@ function* writeInParts(
       until ??= clock.deadlineAfter(timeoutOf(target, 'sendTimeout'));
       // A datagram socket can be writable although the receiver's queue is full, and an eventfd for a smaller count.
       const wakeup = target.isReady(POLLOUT)
-        ? yield { until: Math.min(until, clock.deadlineAfter(MILLISECOND)) }
+        ? yield { deadline: Math.min(until, clock.deadlineAfter(MILLISECOND)) }
         : yield* waitForDescriptor(target, POLLOUT, until);
       if (wakeup === 'signal') return done > 0 ? done : interruptedResult(thread, until);
       if (wakeup === 'timeout' && clock.now >= until) return done > 0 ? done : -errno.EAGAIN;

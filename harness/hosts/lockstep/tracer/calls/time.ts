@@ -48,9 +48,9 @@ export const timeCalls: HandlerTable = {
   }),
   // A short sleep, so that time passes quickly while a thread yields in a loop.
   sched_yield: stepHandler(function* (thread, { clock, holds }) {
-    const until = thread.isBusy ? holds?.endOfBusyWait(thread, false) : undefined;
-    if (until !== undefined) yield { until, ignoresSignals: true };
-    else yield { until: clock.deadlineAfter(thread.isDriver && thread.isBusy ? MILLISECOND : 0) };
+    const deadline = thread.isBusy ? holds?.endOfBusyWait(thread, false) : undefined;
+    if (deadline !== undefined) yield { deadline, ignoresSignals: true };
+    else yield { deadline: clock.deadlineAfter(thread.isDriver && thread.isBusy ? MILLISECOND : 0) };
     return 0;
   }),
 };
@@ -74,9 +74,9 @@ function readClock(id: number, thread: Thread, { clock, cpu }: World): [seconds:
   return [Math.floor(ns / SECOND), ns % SECOND];
 }
 
-function* sleepUntil(thread: Thread, { clock }: World, until: number, remainder: number): Task {
-  if ((yield { until }) !== 'signal') return 0;
-  if (remainder !== 0) thread.memory.store(remainder, encodeTimespec(timeRemaining(until, clock.now)));
+function* sleepUntil(thread: Thread, { clock }: World, deadline: number, remainder: number): Task {
+  if ((yield { deadline }) !== 'signal') return 0;
+  if (remainder !== 0) thread.memory.store(remainder, encodeTimespec(timeRemaining(deadline, clock.now)));
   return -errno.EINTR;
 }
 

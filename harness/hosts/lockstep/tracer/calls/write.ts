@@ -22,7 +22,7 @@ import {
   singleBuffer,
   type MessageHeader,
 } from './messages.ts';
-import { isBlocking, sendInThread, writeDevice, writeExternal, writeStream } from './streams.ts';
+import { isBlocking, sendInThread, writeDevice, writeToExternalReader, writeStream } from './streams.ts';
 
 const RWF = { dataSync: 2, sync: 4, noWait: 8, append: 16 } as const;
 const [MSG_OOB, MSG_DONTWAIT] = [1, 0x40];
@@ -121,8 +121,8 @@ function write(thread: Thread, world: World, message: Message): Outcome | Task {
   const isHashed = kind !== 'socket' || socketTypeOf(descriptor).isStream;
   if (isInternet || (isHashed && !thread.isDriver)) world.log.hashWrittenBytes(bytes);
   if (!isInternet) world.refusals.onWrite(thread.process, bytes);
-  if (kind === 'file') return writeRegular(thread, world, descriptor, bytes, message);
-  if (isExternal) return writeExternal(descriptor, bytes);
+  if (kind === 'file') return writeRegularFile(thread, world, descriptor, bytes, message);
+  if (isExternal) return writeToExternalReader(descriptor, bytes);
   if (kind === 'socket') return writeSocket(thread, world, descriptor, bytes, message);
   return bytes.length === 0 ? PASS_THROUGH : writeStream(thread, world, descriptor, bytes, message.flags);
 }
@@ -144,7 +144,7 @@ function writePartially(thread: Thread, { log }: World, vectors: Vectors): numbe
   return written;
 }
 
-function writeRegular(
+function writeRegularFile(
   thread: Thread,
   world: World,
   file: Descriptor,

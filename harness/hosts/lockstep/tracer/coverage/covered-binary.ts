@@ -26,13 +26,14 @@ export class CoveredBinary {
     if (!functionsByBinary.has(binary)) functionsByBinary.set(binary, readNamedFunctions(source));
     if (hasMaps === true && skipped?.[binary.id] === undefined) this.#map = readPackedMap(source, binary);
     const { addresses, flags } = binary.sites;
-    const wanted = level === 'blocks' ? SITE_FLAGS.block : SITE_FLAGS.firstBlock;
-    const known = skipped?.[binary.id] ?? [];
+    const requiredFlags = level === 'blocks' ? SITE_FLAGS.block : SITE_FLAGS.firstBlock;
+    const skippedSites = skipped?.[binary.id] ?? [];
     this.#isSitePending = new Uint8Array(flags.length);
     for (let site = 0, next = 0; site < flags.length; site++) {
-      if ((flags[site]! & wanted) === 0) continue;
-      while (next < known.length && known[next]! < addresses[site]!) next++;
-      if (next === known.length || known[next] !== addresses[site]) this.#isSitePending[site] = 1;
+      if ((flags[site]! & requiredFlags) === 0) continue;
+      while (next < skippedSites.length && skippedSites[next]! < addresses[site]!) next++;
+      if (next === skippedSites.length || skippedSites[next] !== addresses[site])
+        this.#isSitePending[site] = 1;
     }
   }
 

@@ -8,7 +8,7 @@ const socket = libcFunction('int socket(int, int, int)');
 export class Channel {
   readonly #fd = throwIfError('socket', socket(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0));
   readonly #chunk = Buffer.alloc(65_536);
-  #unread = Buffer.alloc(0);
+  #unreadBytes = Buffer.alloc(0);
 
   constructor(path: string) {
     const address = Buffer.from(`${String.fromCharCode(AF_UNIX)}\0${path}\0`);
@@ -17,18 +17,18 @@ export class Channel {
 
   /** Whether a request has arrived, or the debugger has closed the socket. */
   get isReady(): boolean {
-    return this.#unread.length > 0 || sys.poll(Int32Array.of(this.#fd, POLLIN), 1, 0) > 0;
+    return this.#unreadBytes.length > 0 || sys.poll(Int32Array.of(this.#fd, POLLIN), 1, 0) > 0;
   }
 
   /** Returns undefined if the debugger has closed the socket. */
   receive(): DebugRequest | undefined {
-    while (!this.#unread.includes('\n')) {
+    while (!this.#unreadBytes.includes('\n')) {
       const length = sys.read(this.#fd, this.#chunk, this.#chunk.length);
-      if (length > 0) this.#unread = Buffer.concat([this.#unread, this.#chunk.subarray(0, length)]);
+      if (length > 0) this.#unreadBytes = Buffer.concat([this.#unreadBytes, this.#chunk.subarray(0, length)]);
       else if (length !== -errno.EINTR) return undefined;
     }
-    const line = this.#unread.subarray(0, this.#unread.indexOf('\n'));
-    this.#unread = this.#unread.subarray(line.length + 1);
+    const line = this.#unreadBytes.subarray(0, this.#unreadBytes.indexOf('\n'));
+    this.#unreadBytes = this.#unreadBytes.subarray(line.length + 1);
     return JSON.parse(line.toString()) as DebugRequest;
   }
 

@@ -9,8 +9,8 @@ import {
   type Target,
 } from '../../debug-protocol.ts';
 import type { TracerEnd } from '../../protocol.ts';
-import { EVENT, stopEvent } from '../kernel/stops.ts';
-import type { OnBusy, Tool } from '../schedule/tool.ts';
+import { PTRACE_EVENT, stopEvent } from '../kernel/stops.ts';
+import type { BusyThreadHandler, Tool } from '../schedule/tool.ts';
 import { MILLISECOND } from '../world/clock.ts';
 import { CRASH_SIGNALS } from '../world/signals.ts';
 import type { Thread } from '../world/thread.ts';
@@ -93,12 +93,12 @@ export class Debuggee implements Tool {
     if (thread === this.#currentThread) this.#stepper.beforeResume(thread);
   }
 
-  resume(thread: Thread, signal: number, mayEnd: boolean, onBusy: OnBusy): number {
+  resume(thread: Thread, signal: number, mayEnd: boolean, onBusy: BusyThreadHandler): number {
     const status =
       thread === this.#currentThread
         ? this.#stepper.resume(thread, signal, mayEnd, onBusy)
         : thread.resume(signal, mayEnd, onBusy);
-    if (stopEvent(status) === EVENT.exec) this.#programs.afterExec(thread.process);
+    if (stopEvent(status) === PTRACE_EVENT.exec) this.#programs.afterExec(thread.process);
     return status;
   }
 
@@ -128,7 +128,7 @@ export class Debuggee implements Tool {
     if (end.kind !== 'exited' && end.kind !== 'killed' && order.kind !== 'finish') {
       this.#programs.chooseBusiest();
       const { threads } = this.#programs;
-      const thread = threads.find((each) => each === this.#lastDebuggedThread) ?? threads[0];
+      const thread = threads.find((candidate) => candidate === this.#lastDebuggedThread) ?? threads[0];
       if (thread !== undefined) this.#stop(thread, 'end', { end });
     }
     this.#channel.send({ kind: 'ended', end, programs: this.#programs.seenPrograms } satisfies DebugReport);
@@ -147,8 +147,10 @@ export class Debuggee implements Tool {
   }
 
   #mayStop({ tid }: Thread): boolean {
-    const only = this.#debugCommand.kind === 'resume' ? this.#debugCommand.only : undefined;
-    return only === undefined || only === tid || this.#world.threads.find(only) === undefined;
+    const onlyThread = this.#debugCommand.kind === 'resume' ? this.#debugCommand.only : undefined;
+    return (
+      onlyThread === undefined || onlyThread === tid || this.#world.threads.find(onlyThread) === undefined
+    );
   }
 
   #onEvent(thread: Thread, event: ThreadEvent): void {

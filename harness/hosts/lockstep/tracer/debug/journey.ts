@@ -2,7 +2,7 @@
 import {
   MAX_HITS,
   type TrapHit,
-  type Move,
+  type ThreadMove,
   type DebugCommand,
   type WatchedRange,
 } from '../../debug-protocol.ts';
@@ -19,7 +19,7 @@ export class ReplayNavigator {
   instructions = 0;
   readonly #command: DebugCommand & { readonly kind: 'go to' };
   readonly #positionTracker: PositionTracker;
-  #moves: readonly Move[];
+  #moves: readonly ThreadMove[];
   #breakpoints = new Set<number>();
   #wantedEvents: WantedEvents | undefined;
   #isLastStretch = false;
@@ -71,7 +71,7 @@ export class ReplayNavigator {
     const isMoveOver = move !== undefined && trail.countOf(move) === move.count;
     const isLast = isMoveOver && this.#moves.length === 1;
     if (isInstruction && this.#moves.length === 1) this.instructions++;
-    const watch = watches.find((each) => this.#isWatchRequested(each));
+    const watch = watches.find((range) => this.#isWatchRequested(range));
     // A write at the destination itself lies before it.
     if (watch !== undefined || (!isLast && this.#breakpoints.has(address ?? -1)))
       this.#recordHit({ position: trail.positionOf(events[0]!), watch });
@@ -84,7 +84,8 @@ export class ReplayNavigator {
 
   #isWatchRequested({ address, length }: WatchedRange): boolean {
     return (
-      this.#command.traps?.watches.some((each) => each.address === address && each.length === length) === true
+      this.#command.traps?.watches.some((range) => range.address === address && range.length === length) ===
+      true
     );
   }
 

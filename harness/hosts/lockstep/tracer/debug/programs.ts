@@ -1,7 +1,7 @@
 /** Decides which threads are debugged, and notes which programs their node has run. */
 import { readFileSync } from 'node:fs';
 import { basename } from 'node:path';
-import type { Position, SeenProgram, Target } from '../../debug-protocol.ts';
+import type { Position, ObservedProgram, Target } from '../../debug-protocol.ts';
 import { isLauncher } from '../../launchers.ts';
 import { executableOf } from '../kernel/maps.ts';
 import type { Process, Thread } from '../world/thread.ts';
@@ -13,7 +13,7 @@ export class Programs {
   readonly #target: Target;
   readonly #threads: Threads;
   readonly #executables = new WeakMap<Process, string>();
-  readonly #seenPrograms = new Map<string, Omit<SeenProgram, 'isDebugged'>>();
+  readonly #seenPrograms = new Map<string, Omit<ObservedProgram, 'isDebugged'>>();
 
   constructor(target: Target, threads: Threads) {
     this.#target = target;
@@ -21,15 +21,15 @@ export class Programs {
     if (target.program?.startsWith('/') === true) this.executable = target.program;
   }
 
-  get seenPrograms(): readonly SeenProgram[] {
-    return [...this.#seenPrograms.values()].map((each) => ({
-      ...each,
-      isDebugged: each.executable === this.executable,
+  get seenPrograms(): readonly ObservedProgram[] {
+    return [...this.#seenPrograms.values()].map((program) => ({
+      ...program,
+      isDebugged: program.executable === this.executable,
     }));
   }
 
   get threads(): readonly Thread[] {
-    return this.#threads.all.filter((thread) => this.isDebugged(thread));
+    return this.#threads.allThreads.filter((thread) => this.isDebugged(thread));
   }
 
   isDebugged({ process }: Thread): boolean {

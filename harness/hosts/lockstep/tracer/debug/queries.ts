@@ -58,9 +58,9 @@ function readFile(
   offset: number,
   length: number,
 ): ReturnType<DebugQueries['file']> {
-  const own = PROC_FILE_PATTERN.exec(path)?.[1];
-  if (own !== undefined) {
-    const bytes = readFileSync(`/proc/${tid}/${own}`);
+  const procFile = PROC_FILE_PATTERN.exec(path)?.[1];
+  if (procFile !== undefined) {
+    const bytes = readFileSync(`/proc/${tid}/${procFile}`);
     return { id: path, size: bytes.length, bytes: bytes.toString('base64', offset, offset + length) };
   }
   const fd = openInRoot(tid, path);

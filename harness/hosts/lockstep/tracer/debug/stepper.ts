@@ -7,9 +7,9 @@ import { signals } from '../kernel/libc.ts';
 import { mappingsOf, type Mapping } from '../kernel/maps.ts';
 import { Memory } from '../kernel/memory.ts';
 import { peekUser, pokeUser, signalInfo } from '../kernel/registers.ts';
-import { EVENT, isStop, stopEvent, stopSignal } from '../kernel/stops.ts';
+import { PTRACE_EVENT, isStop, stopEvent, stopSignal } from '../kernel/stops.ts';
 import { REGISTER } from '../kernel/tracee.ts';
-import type { OnBusy } from '../schedule/tool.ts';
+import type { BusyThreadHandler } from '../schedule/tool.ts';
 import type { Process, Thread } from '../world/thread.ts';
 import { Watchpoints } from './watchpoints.ts';
 
@@ -17,7 +17,7 @@ const INT3 = Uint8Array.of(0xcc);
 /** Values of `si_code`: after a step over a system call, a step, a watchpoint, and a step into a signal handler. */
 const DEBUG_TRAPS = [1, 2, 4, 5];
 const [R11, TRAP_FLAG] = [6, 0x100];
-const CLONE_EVENTS: readonly number[] = [EVENT.fork, EVENT.vfork, EVENT.clone];
+const CLONE_EVENTS: readonly number[] = [PTRACE_EVENT.fork, PTRACE_EVENT.vfork, PTRACE_EVENT.clone];
 
 /** The events that are of interest until the next one has occurred. */
 export interface WantedEvents {
@@ -74,7 +74,7 @@ export class Stepper {
     this.#watchpoints.arm(thread, this.#owner.wantedEvents(thread).watches);
   }
 
-  resume(thread: Thread, signal: number, mayEnd: boolean, onBusy: OnBusy): number {
+  resume(thread: Thread, signal: number, mayEnd: boolean, onBusy: BusyThreadHandler): number {
     // The tracer has emulated an instruction, or has run one for a probe.
     if (instructionOf(thread) !== this.#reportedAddress) {
       const [{ isStepping }, hits] = [this.#owner.wantedEvents(thread), this.#watchpoints.takeHits(thread)];
@@ -90,7 +90,7 @@ export class Stepper {
           : this.#run(thread, breakpoints, () => thread.resume(pending, mayEnd, onBusy));
       if (status === undefined) continue;
       this.#isAtProbe = isTrap(status) && thread.hasTrapped();
-      if (stopEvent(status) !== EVENT.exec) return status;
+      if (stopEvent(status) !== PTRACE_EVENT.exec) return status;
       this.#codeMappings.delete(thread.process);
       this.#watchpoints.afterExec(thread);
       return status;
@@ -100,7 +100,7 @@ export class Stepper {
   /** Returns undefined if the stop was the debugger's. */
   #stepOnce(thread: Thread, signal: number, mayEnd: boolean, isStepping: boolean): number | undefined {
     const status = thread.resume(signal, mayEnd, undefined, 'singleStep');
-    const hasEntered = stopEvent(status) === EVENT.seccomp || CLONE_EVENTS.includes(stopEvent(status));
+    const hasEntered = stopEvent(status) === PTRACE_EVENT.seccomp || CLONE_EVENTS.includes(stopEvent(status));
     if (!hasEntered && !isDebugTrap(thread, status)) return status;
     hideTrapFlag(thread);
     if (hasEntered && isStepping)
@@ -162,15 +162,15 @@ export class Stepper {
 
   /** A library may not be loaded yet, and its place may hold data. */
   #breakpointsInCode({ process, tid }: Thread, breakpoints: ReadonlySet<number>): number[] {
-    const within = (code: readonly Mapping[] = []): number[] =>
+    const breakpointsIn = (code: readonly Mapping[] = []): number[] =>
       [...breakpoints].filter((address) => code.some(({ start, end }) => start <= address && address < end));
-    const known = within(this.#codeMappings.get(process));
-    if (known.length === breakpoints.size) return known;
+    const cached = breakpointsIn(this.#codeMappings.get(process));
+    if (cached.length === breakpoints.size) return cached;
     this.#codeMappings.set(
       process,
       mappingsOf(tid).filter(({ permissions }) => permissions.endsWith('xp')),
     );
-    return within(this.#codeMappings.get(process));
+    return breakpointsIn(this.#codeMappings.get(process));
   }
 }
 

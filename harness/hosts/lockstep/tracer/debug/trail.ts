@@ -1,5 +1,5 @@
 /** Keeps the `Position` of the running thread. */
-import type { Move, Position, Stretch, WatchedRange } from '../../debug-protocol.ts';
+import type { ThreadMove, Position, Stretch, WatchedRange } from '../../debug-protocol.ts';
 
 /** A move without its count. */
 export type MoveKind =
@@ -17,7 +17,7 @@ export const compareStretches = (one: Stretch, other: Stretch): number =>
 
 export class PositionTracker {
   stretch: Stretch = { step: 0, index: 0 };
-  #moves: readonly Move[] = [];
+  #moves: readonly ThreadMove[] = [];
   /** The events since the last move. Only those that were wanted all that time have the right count. */
   readonly #counts = new Map<string, number>();
 

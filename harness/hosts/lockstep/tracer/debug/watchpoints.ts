@@ -12,13 +12,13 @@ const NO_WATCHES: readonly WatchedRange[] = [];
 export class Watchpoints {
   readonly #armedWatches = new WeakMap<Thread, readonly WatchedRange[]>();
 
-  arm(thread: Thread, wanted: readonly WatchedRange[]): void {
+  arm(thread: Thread, wantedRanges: readonly WatchedRange[]): void {
     const armed = this.#armedWatches.get(thread) ?? NO_WATCHES;
-    if (armed === wanted || armed.length + wanted.length === 0) return;
-    this.#armedWatches.set(thread, wanted);
+    if (armed === wantedRanges || armed.length + wantedRanges.length === 0) return;
+    this.#armedWatches.set(thread, wantedRanges);
     let control = 0;
     pokeUser(thread.tid, CONTROL, 0);
-    wanted.slice(0, DEBUG_REGISTERS).forEach(({ address, length, includesReads }, slot) => {
+    wantedRanges.slice(0, DEBUG_REGISTERS).forEach(({ address, length, includesReads }, slot) => {
       pokeUser(thread.tid, FIRST_ADDRESS + slot, address);
       control |=
         (1 << (2 * slot)) | (((LENGTH_BITS[length]! << 2) | (includesReads ? 3 : 1)) << (16 + 4 * slot));

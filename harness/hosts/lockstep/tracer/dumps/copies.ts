@@ -17,8 +17,12 @@ export function copyIfTransient(tid: number, paths: readonly string[], folder: s
 }
 
 function isTransient(path: string, fd: number): boolean {
-  const [inside, outside] = [fstatSync(fd), statSync(path, { throwIfNoEntry: false })];
-  return outside?.dev !== inside.dev || outside.ino !== inside.ino || inside.dev === statSync('/tmp').dev;
+  const [openedStat, outside] = [fstatSync(fd), statSync(path, { throwIfNoEntry: false })];
+  return (
+    outside?.dev !== openedStat.dev ||
+    outside.ino !== openedStat.ino ||
+    openedStat.dev === statSync('/tmp').dev
+  );
 }
 
 function copyOpenFile(fd: number, folder: string, name: string): void {

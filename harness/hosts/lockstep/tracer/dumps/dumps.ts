@@ -106,8 +106,8 @@ export class Dumps implements Observer {
   /** Takes the first process of each node, then the second, and so on. */
   #dumpAllProcesses(reason: DumpReason): void {
     const all = [...this.#world.threads.processes.values()].filter((process) => this.#isUnderTest(process));
-    const own = all.filter(({ memory }) => !isLauncher(executableOf(memory.tid)));
-    const processes = own.length > 0 ? own : all;
+    const programProcesses = all.filter(({ memory }) => !isLauncher(executableOf(memory.tid)));
+    const processes = programProcesses.length > 0 ? programProcesses : all;
     const rank = (process: Process): number =>
       processes.filter(({ group }) => group === process.group).indexOf(process);
     for (const process of processes

@@ -7,7 +7,7 @@ const URL_WITH_PASSWORD = /:\/\/[^/\s]*:[^/\s]*@/;
 /** A shorter value would match unrelated memory. */
 const MIN_LENGTH = 6;
 /** The field of `stat` with the address of the environment. */
-const ENVIRONMENT_START = 47;
+const ENVIRONMENT_START_FIELD = 47;
 const MASK_CHARACTER = '*';
 /** Each piece of a secret costs one pass over the memory. Any 16 bytes of a secret contain a whole piece. */
 const [PIECE_LENGTH, MAX_PIECES] = [8, 32];
@@ -19,7 +19,7 @@ const MIN_FRAGMENT_LENGTH = 12;
  */
 export function createMasker(tid: number): (bytes: Buffer, address: number) => void {
   const environment = readFileSync(`/proc/${tid}/environ`, 'latin1');
-  const start = Number(statFields(`/proc/${tid}/stat`)[ENVIRONMENT_START]);
+  const start = Number(statFields(`/proc/${tid}/stat`)[ENVIRONMENT_START_FIELD]);
   const variables = [...environment.matchAll(/([^\0=]+)=([^\0]*)/g)].map(({ 1: name, 2: value, index }) => ({
     name: name!,
     value: value!,
@@ -31,9 +31,9 @@ export function createMasker(tid: number): (bytes: Buffer, address: number) => v
     .filter(({ value }) => value.length >= MIN_LENGTH && !/^\/[\w./-]*$/.test(value))
     .map(({ value }) => Buffer.from(value, 'latin1'));
   return (bytes, address) => {
-    const within = (at: number): number => Math.min(Math.max(0, at - address), bytes.length);
+    const clampOffset = (at: number): number => Math.min(Math.max(0, at - address), bytes.length);
     for (const { value, from } of variables)
-      bytes.fill(MASK_CHARACTER, within(from), within(from + value.length));
+      bytes.fill(MASK_CHARACTER, clampOffset(from), clampOffset(from + value.length));
     for (const secret of secrets) maskCopies(bytes, secret);
   };
 }

@@ -121,16 +121,16 @@ export class Failpoints implements Probe {
 const matchCache = new WeakMap<readonly FunctionRange[], Map<string, readonly FunctionRange[]>>();
 
 function functionsMatching(functions: readonly FunctionRange[], name: string): readonly FunctionRange[] {
-  const known = matchCache.get(functions) ?? new Map<string, readonly FunctionRange[]>();
-  matchCache.set(functions, known);
-  if (!known.has(name)) {
+  const matchesByName = matchCache.get(functions) ?? new Map<string, readonly FunctionRange[]>();
+  matchCache.set(functions, matchesByName);
+  if (!matchesByName.has(name)) {
     const isMatch = functionMatcher(name);
-    known.set(
+    matchesByName.set(
       name,
       functions.filter(
         (func) => func.name !== undefined && !isSplitFunctionPart(func.name) && isMatch(func.name),
       ),
     );
   }
-  return known.get(name)!;
+  return matchesByName.get(name)!;
 }

@@ -16,7 +16,7 @@ const UNINTERRUPTED_SLEEP = 20 * MILLISECOND;
 /** Go's monitor wakes every 10 ms, which would be most of the cost of a longer sleep than this. */
 const MONITORED_SLEEP = 400 * MILLISECOND;
 /** A loop has ended if its process has not yielded for this long. */
-const LOOP_IDLE_TIMEOUT = 50 * MILLISECOND;
+const LOOP_IDLE_TIMEOUT_NS = 50 * MILLISECOND;
 
 interface BusyLoop {
   readonly isGo: boolean;
@@ -40,7 +40,7 @@ export class BusyLoops {
   sleepDeadline(thread: Thread, now: number, duration: number): number | undefined {
     if (now < this.#slowFrom) return undefined;
     let loop = this.#loops.get(thread.process);
-    if (loop === undefined || now > loop.sleepEnd + LOOP_IDLE_TIMEOUT)
+    if (loop === undefined || now > loop.sleepEnd + LOOP_IDLE_TIMEOUT_NS)
       this.#loops.set(thread.process, (loop = { isGo: runsGo(thread), busyTime: 0, sleepEnd: now }));
     loop.busyTime += duration;
     loop.sleepEnd = Math.max(loop.sleepEnd, now);

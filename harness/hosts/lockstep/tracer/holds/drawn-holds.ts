@@ -76,7 +76,7 @@ export class RandomHolds implements HoldSource {
 }
 
 interface ArmedSite {
-  passes: number;
+  passCount: number;
   /** The first pass at which a thread may be held. */
   readonly firstPass: number;
   duration: number | undefined;
@@ -111,7 +111,7 @@ class RandomSites implements ArmedSites {
     if (now < this.nextChange) return;
     const period =
       Math.ceil(Math.max(this.#policy.period, now * MIN_PERIOD_FRACTION) / MILLISECOND) * MILLISECOND;
-    const due = this.nextChange;
+    const nextChange = this.nextChange;
     // Sites that were drawn before a branch are drawn again at it.
     const branch = this.#branchTimes.find((at) => at > now) ?? Infinity;
     this.nextChange = Math.min(branch, now - (now % MILLISECOND) + period);
@@ -120,8 +120,8 @@ class RandomSites implements ArmedSites {
     const cost = this.#policy.awaitsWork ? this.#passCount + this.sites.size / SITES_PER_STEP : 0;
     const isIdle = this.#passCount === 0 || steps - this.#lastDraw.steps < cost;
     if (isIdle && now < Math.min(this.#lastDraw.branch, this.#lastDraw.at + idleTime)) return;
-    // No thread has run in this file since `due`, so counting from then gives the same passes.
-    [this.#intervalStart, this.#passCount, this.#lastDraw] = [due, 0, { at: now, branch, steps }];
+    // No thread has run in this file since `nextChange`, so counting from then gives the same passes.
+    [this.#intervalStart, this.#passCount, this.#lastDraw] = [nextChange, 0, { at: now, branch, steps }];
     this.version++;
     this.sites.clear();
     this.#draw();
@@ -131,7 +131,7 @@ class RandomSites implements ArmedSites {
     const armed = this.sites.get(site);
     if (armed === undefined) return;
     const [policy, random] = [this.#policy, this.#random];
-    const pass = ++armed.passes;
+    const pass = ++armed.passCount;
     let isSpent = pass === MAX_SITE_PASSES || (policy.name === 'periodic' && pass >= armed.firstPass);
     if (pass >= armed.firstPass && (policy.firing !== 'half' || random.int(2) === 0)) {
       const duration = armed.duration ?? drawDuration(policy, random);
@@ -162,9 +162,9 @@ class RandomSites implements ArmedSites {
     const gap = (): number =>
       share >= 1 ? 0 : Math.floor(Math.log(1 - randomFraction(random)) / Math.log(1 - share));
     for (let index = start + gap(); index < end; index += 1 + gap()) {
-      const late = (): number => Math.floor(logScale(1, MAX_SITE_PASSES, randomFraction(random)));
-      const firstPass = firing === 'late' ? late() : firing === 'early' ? 1 + random.int(3) : 1;
-      this.sites.set(this.#candidates[index]!, { passes: 0, firstPass, duration: undefined });
+      const drawLatePass = (): number => Math.floor(logScale(1, MAX_SITE_PASSES, randomFraction(random)));
+      const firstPass = firing === 'late' ? drawLatePass() : firing === 'early' ? 1 + random.int(3) : 1;
+      this.sites.set(this.#candidates[index]!, { passCount: 0, firstPass, duration: undefined });
     }
   }
 }

@@ -9,7 +9,7 @@ import type { AddressSpace } from '../breakpoints/address-space.ts';
 import type { Breakpoints } from '../breakpoints/breakpoints.ts';
 import type { LoadedFile } from '../breakpoints/loaded-file.ts';
 import type { BreakpointHit, Probe } from '../breakpoints/probe.ts';
-import { EVENT, StalledThreadError, stopEvent } from '../kernel/stops.ts';
+import { PTRACE_EVENT, StalledThreadError, stopEvent } from '../kernel/stops.ts';
 import { REGISTER } from '../kernel/tracee.ts';
 import type { Thread } from '../world/thread.ts';
 import { isRuntime } from './scope.ts';
@@ -65,8 +65,8 @@ export class LoopPreemption implements Probe {
     const limit = loop.isPreempted === true ? SLICE_ITERATIONS : FIRST_SLICE_ITERATIONS;
     if (++this.#slice.iterations < limit || thread.wait !== undefined) return true;
     loop.isPreempted = true;
-    const until = this.#sleepEnd(thread);
-    thread.park({ until, ignoresSignals: true }, until);
+    const deadline = this.#sleepEnd(thread);
+    thread.park({ deadline, ignoresSignals: true }, deadline);
     return true;
   }
 
@@ -103,7 +103,7 @@ export function findEndlessLoop(thread: Thread, breakpoints: Breakpoints): Endle
     if (error instanceof StalledThreadError) return undefined;
     throw error;
   }
-  if (stopEvent(status) !== EVENT.stop || hits.length === 0) return undefined;
+  if (stopEvent(status) !== PTRACE_EVENT.stop || hits.length === 0) return undefined;
   const { file, frame } = hits.reduce((outer, hit) => (hit.frame > outer.frame ? hit : outer));
   const sites = hits
     .filter((hit) => hit.frame === frame && hit.file === file)

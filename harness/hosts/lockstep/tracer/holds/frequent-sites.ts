@@ -35,7 +35,7 @@ export class FrequentSites implements ArmedSites {
 
   advance(now: number, { processes, steps }: GroupActivity): void {
     if (now < this.nextChange) return;
-    const due = this.nextChange;
+    const nextChange = this.nextChange;
     this.nextChange = now - (now % MILLISECOND) + this.#policy.period;
     // Every process must be patched, which should cost less than the node's own work since the last draw.
     if (steps - this.#stepsAtLastDraw < (this.#siteCount * processes) / SITES_PER_STEP) return;
@@ -44,7 +44,7 @@ export class FrequentSites implements ArmedSites {
     else if (this.#passCount > MAX_PASSES) this.#siteCount = Math.ceil(this.#siteCount / 2);
     this.#missedDraws = this.#passCount === 0 ? this.#missedDraws + 1 : 0;
     const isIdle = this.#missedDraws > MAX_MISSED;
-    [this.#intervalStart, this.#passCount, this.#idleUntil] = [due, 0, isIdle ? now + IDLE_PERIOD : 0];
+    [this.#intervalStart, this.#passCount, this.#idleUntil] = [nextChange, 0, isIdle ? now + IDLE_PERIOD : 0];
     this.#stepsAtLastDraw = steps;
     this.version++;
     this.sites.clear();

@@ -7,7 +7,7 @@ import { MILLISECOND } from '../world/clock.ts';
 /** The limits for each program of a command, together with the processes that it forks. */
 export const PROGRAM_LIMITS = { heldTime: 500 * MILLISECOND, holds: 400 } as const;
 /** A timed wait may be a timeout if it is at least this long. Shorter ones are taken for pauses in a loop. */
-const SHORTEST_TIMEOUT = 25 * MILLISECOND;
+const SHORTEST_TIMEOUT_NS = 25 * MILLISECOND;
 /** Holds use at most this share of a timeout. */
 const MAX_TIMEOUT_FRACTION = 1 / 4;
 
@@ -15,9 +15,9 @@ const MAX_TIMEOUT_FRACTION = 1 / 4;
  * The limit for a thread that has read the clock and not waited since. It may have started a timeout, whose length
  * becomes known only when it waits.
  */
-export const UNKNOWN_TIMEOUT_HOLD_LIMIT = SHORTEST_TIMEOUT * MAX_TIMEOUT_FRACTION;
+export const UNKNOWN_TIMEOUT_HOLD_LIMIT = SHORTEST_TIMEOUT_NS * MAX_TIMEOUT_FRACTION;
 
-export class HeldTime {
+export class HeldTimeCounter {
   /** The end of the last hold. */
   lastHoldEnd = 0;
   /** The held time up to `until`. */
@@ -41,7 +41,7 @@ export class ObservedTimeouts {
 
   /** Records a timed wait. It counts until its deadline even if it ends early, because the program may wait again. */
   add(now: number, deadline: number, heldTime: number): void {
-    if (deadline - now < SHORTEST_TIMEOUT || deadline === Infinity) return;
+    if (deadline - now < SHORTEST_TIMEOUT_NS || deadline === Infinity) return;
     const limit = heldTime + Math.floor((deadline - now) * MAX_TIMEOUT_FRACTION);
     if (this.#runningTimeouts.some((other) => other.deadline >= deadline && other.limit <= limit)) return;
     this.#runningTimeouts = this.#runningTimeouts.filter(
@@ -53,7 +53,7 @@ export class ObservedTimeouts {
   /** Returns the held time that the group may reach. */
   limit(now: number): number {
     return this.#runningTimeouts.reduce(
-      (least, each) => (each.deadline > now ? Math.min(least, each.limit) : least),
+      (min, timeout) => (timeout.deadline > now ? Math.min(min, timeout.limit) : min),
       Infinity,
     );
   }

@@ -6,14 +6,14 @@ import type { HeldThread } from '../../holds/hold.ts';
 import { REGISTER } from '../kernel/tracee.ts';
 import { MILLISECOND } from '../world/clock.ts';
 import type { Thread } from '../world/thread.ts';
-import type { HeldRecord } from './held-threads.ts';
+import type { HeldThreadRecord } from './held-threads.ts';
 
 /** Enough for the frames of the standard library, in bytes. */
 const STACK_SIZE = 8192;
 
 export class HoldLog {
-  readonly #heldRecords: HeldRecord[] = [];
-  readonly #stacks = new Map<HeldRecord, StackCopy>();
+  readonly #heldRecords: HeldThreadRecord[] = [];
+  readonly #stacks = new Map<HeldThreadRecord, StackCopy>();
   /** By binary id. The files stay open, because a run may delete them. Undefined if holds are not to be located. */
   readonly #files: Map<string, number> | undefined;
 
@@ -21,7 +21,7 @@ export class HoldLog {
     this.#files = locates ? new Map() : undefined;
   }
 
-  add(held: HeldRecord, thread: Thread): void {
+  add(held: HeldThreadRecord, thread: Thread): void {
     this.#heldRecords.push(held);
     const { binary, source, base } = held.file;
     if (this.#files !== undefined && !binary.isGo && typeof held.hold.at === 'number') {
@@ -37,21 +37,21 @@ export class HoldLog {
 
   /** Call once, after all programs have ended, because it may start a process. */
   close(now: number): HeldThread[] {
-    const locations = new Map<HeldRecord, Location | undefined>();
+    const locations = new Map<HeldThreadRecord, Location | undefined>();
     for (const [id, fd] of this.#files ?? []) {
       const inFile = this.#heldRecords.filter(
         ({ hold }) => hold.binary === id && typeof hold.at === 'number',
       );
       const addresses = inFile.map(({ hold }) => Number(hold.at));
-      const stacks = inFile.map((held) => this.#stacks.get(held));
+      const stacks = inFile.map((record) => this.#stacks.get(record));
       const found = locate(`/proc/${process.pid}/fd/${fd}`, id, addresses, stacks);
-      inFile.forEach((held, index) => locations.set(held, found[index]));
+      inFile.forEach((record, index) => locations.set(record, found[index]));
       closeSync(fd);
     }
-    return this.#heldRecords.map((held) => {
-      const { file, start, end, ...rest } = held;
+    return this.#heldRecords.map((record) => {
+      const { file, start, end, ...rest } = record;
       const [time, lasted] = [start / MILLISECOND, (Math.min(end, now) - start) / MILLISECOND];
-      return { ...rest, path: file.path, location: locations.get(held), time, lasted };
+      return { ...rest, path: file.path, location: locations.get(record), time, lasted };
     });
   }
 }

@@ -60,7 +60,7 @@ const COMMAND_POLICIES = [
 /** A server runs for seconds, and must keep up with its clients and its peers. */
 const NODE_POLICIES = [undefined, 'periodic', 'frequent'] as const;
 /** A node is held for at most a tenth of the time. */
-const NODE_PAUSE = 9;
+const NODE_PAUSE_FACTOR = 9;
 /** In sites. */
 const MIN_ELIGIBLE_SITES = 256;
 const RANDOM_RESOLUTION = 1 << 20;
@@ -68,7 +68,7 @@ const MICROSECOND = 1000;
 
 export const randomFraction = (random: Random): number => random.int(RANDOM_RESOLUTION) / RANDOM_RESOLUTION;
 /** Maps a number in [0, 1) to [least, most), so that each order of magnitude is equally likely. */
-export const logScale = (least: number, most: number, at: number): number => least * (most / least) ** at;
+export const logScale = (min: number, max: number, at: number): number => min * (max / min) ** at;
 
 /** Returns undefined for a seed without holds. */
 export function drawPolicy(random: Random, isForNodes: boolean): HoldPolicy | undefined {
@@ -115,7 +115,13 @@ export function drawPolicy(random: Random, isForNodes: boolean): HoldPolicy | un
     case 'frequent': {
       const durations = upTo([5, 10, 20], 10);
       // About as long as the pause after an average hold.
-      return { ...common, firing: 'first', ...durations, period: 4 * durations.longest, pause: NODE_PAUSE };
+      return {
+        ...common,
+        firing: 'first',
+        ...durations,
+        period: 4 * durations.longest,
+        pause: NODE_PAUSE_FACTOR,
+      };
     }
     case 'periodic':
       return isForNodes
@@ -124,7 +130,7 @@ export function drawPolicy(random: Random, isForNodes: boolean): HoldPolicy | un
             firing: 'first',
             ...upTo([2, 10, 20], 10),
             period: 250 * MILLISECOND,
-            pause: NODE_PAUSE,
+            pause: NODE_PAUSE_FACTOR,
           }
         : {
             ...common,

@@ -54,7 +54,7 @@ interface HoldsWorld {
 interface GroupState {
   readonly threads: HeldThreads;
   /** By binary id. */
-  readonly armed: Map<string, ArmedSites>;
+  readonly armedSites: Map<string, ArmedSites>;
   /** How many threads have started and how many processes have exited, by binary id. */
   readonly events: Map<string, number>;
   /** The end of the pause after the last hold. */
@@ -126,19 +126,21 @@ export class Holds implements Probe, Observer {
     if (this.#allowanceOf(space)?.isSpent(now) === true) return;
     if (isScanned) scan();
     const { group } = thread.process;
-    const { armed, steps } = this.#groupOf(group);
-    const processes = [...this.#world.threads.processes.values()].filter((each) => each.group === group);
+    const { armedSites, steps } = this.#groupOf(group);
+    const processes = [...this.#world.threads.processes.values()].filter(
+      (candidate) => candidate.group === group,
+    );
     const outdated = state.files.filter((file) => {
-      const sites = armed.get(file.binary.id) ?? source.sitesOf(file, group, now);
-      armed.set(file.binary.id, sites);
+      const sites = armedSites.get(file.binary.id) ?? source.sitesOf(file, group, now);
+      armedSites.set(file.binary.id, sites);
       sites.advance(now, { processes: processes.length, steps });
       state.validUntil = Math.min(state.validUntil, sites.nextChange);
       return file.versions.get(sites) !== sites.version;
     });
     // A library may have been unloaded since the last scan.
     if (!isScanned && outdated.some(({ path }) => path !== space.executable)) scan();
-    for (const file of outdated.filter((each) => state.files.includes(each))) {
-      const sites = armed.get(file.binary.id)!;
+    for (const file of outdated.filter((candidate) => state.files.includes(candidate))) {
+      const sites = armedSites.get(file.binary.id)!;
       file.set(thread.memory, owner, sites.sites);
       file.versions.set(sites, sites.version);
       this.#hasBreakpoints ||= sites.sites.size > 0;
@@ -149,7 +151,7 @@ export class Holds implements Probe, Observer {
     // In a dry run the breakpoints stay, so that a program that can notice them does so, whatever the timing.
     if (this.#isDryRun) return ++this.#dryRunPasses < MAX_DRY_RUN_PASSES;
     if (this.#allowanceOf(space)?.isSpent(this.#world.clock.now) === true) return false;
-    const armed = this.#groupOf(thread.process.group).armed.get(file.binary.id);
+    const armed = this.#groupOf(thread.process.group).armedSites.get(file.binary.id);
     if (!this.#isConcurrent(thread, space)) {
       // The breakpoint is set again when the process has another thread.
       this.#stateOf(space, thread).validUntil = 0;
@@ -214,17 +216,17 @@ export class Holds implements Probe, Observer {
 
   /** Call once, after all programs have ended. Writes `HOLDS_FILE` to `folder`. */
   close(folder: string): HoldSummary {
-    const held = this.#log.close(this.#world.clock.now);
-    const record: HoldRecord = { policy: this.#source?.description ?? 'none', held };
+    const heldThreads = this.#log.close(this.#world.clock.now);
+    const record: HoldRecord = { policy: this.#source?.description ?? 'none', held: heldThreads };
     writeFileSync(join(folder, HOLDS_FILE), `${JSON.stringify(record)}\n`);
     return {
-      count: held.length,
+      count: heldThreads.length,
       hasBreakpoints: this.#hasBreakpoints,
       loops: this.#loopOptions,
       hasSlowedLoops: this.#busyLoops?.hasSlowed === true,
       hasPreemptedLoops: this.loopPreemption?.hasPreempted,
       stalledLoop: this.#stalledLoop,
-      unmatched: this.#source?.isFixed === false ? this.#scope.unmatched : undefined,
+      unmatched: this.#source?.isFixed === false ? this.#scope.unmatchedPatterns : undefined,
       compilers: [...this.#compilers],
     };
   }
@@ -253,7 +255,7 @@ export class Holds implements Probe, Observer {
       for: request.duration / MILLISECOND,
     };
     this.#lastAllowance = this.#allowanceOf(space);
-    const held = state.threads.hold(thread, hold, file, this.#lastAllowance);
+    const held = state.threads.holdThread(thread, hold, file, this.#lastAllowance);
     if (held === undefined) return false;
     this.#log.add(held, thread);
     if (pause !== undefined) state.pausedUntil = held.end + (held.end - now) * pause;
@@ -263,9 +265,9 @@ export class Holds implements Probe, Observer {
   /** A hold during which nothing else happens would only use up the limits. */
   #canAnotherRun(thread: Thread, until: number): boolean {
     const { threads, timers } = this.#world;
-    const others = threads.all.filter((other) => other !== thread && !other.process.isStopped);
+    const others = threads.allThreads.filter((other) => other !== thread && !other.process.isStopped);
     return (
-      timers.next < until ||
+      timers.nextDeadline < until ||
       others.some(({ wait, deadline, isUrgent }) => wait === undefined || deadline < until || isUrgent) ||
       others.some(({ wait }) => wait?.descriptors?.some(([descriptor, events]) => descriptor.isReady(events)))
     );
@@ -296,7 +298,7 @@ export class Holds implements Probe, Observer {
     if (state === undefined) {
       state = {
         threads: new HeldThreads(this.#world.clock, this.#world.processors.count),
-        armed: new Map(),
+        armedSites: new Map(),
         events: new Map(),
         pausedUntil: 0,
         steps: 0,

@@ -25,7 +25,9 @@ export class ListedHolds implements HoldSource {
   }
 
   delay(at: 'start' | 'exit', executable: LoadedFile, group: Group, pass: number): number | undefined {
-    const hold = this.#holdsFor(executable, group).find((each) => each.at === at && each.pass === pass);
+    const hold = this.#holdsFor(executable, group).find(
+      (candidate) => candidate.at === at && candidate.pass === pass,
+    );
     return hold && nanoseconds(hold.for);
   }
 
@@ -36,7 +38,7 @@ export class ListedHolds implements HoldSource {
 
 interface PendingHold extends HoldRequest {
   readonly site: number;
-  passes: number;
+  passCount: number;
 }
 
 class ListedSites implements ArmedSites {
@@ -50,7 +52,7 @@ class ListedSites implements ArmedSites {
       .flatMap(({ at, from, pass, for: duration }) => {
         const site = typeof at === 'number' ? binary.siteAt(at) : undefined;
         const request = { from: nanoseconds(from), pass, duration: nanoseconds(duration) };
-        return site === undefined ? [] : [{ ...request, site, passes: 0 }];
+        return site === undefined ? [] : [{ ...request, site, passCount: 0 }];
       })
       .sort((one, other) => other.from - one.from);
   }
@@ -69,9 +71,9 @@ class ListedSites implements ArmedSites {
 
   onPass(site: number, hold: (request: HoldRequest) => boolean): void {
     const pending = this.sites.get(site) ?? [];
-    for (const each of pending) each.passes++;
-    const due = pending.find(({ passes, pass }) => passes === pass);
-    const left = pending.filter(({ passes, pass }) => passes < pass);
+    for (const pendingHold of pending) pendingHold.passCount++;
+    const due = pending.find(({ passCount, pass }) => passCount === pass);
+    const left = pending.filter(({ passCount, pass }) => passCount < pass);
     if (left.length === 0) this.sites.delete(site);
     else this.sites.set(site, left);
     if (due !== undefined) hold(due);

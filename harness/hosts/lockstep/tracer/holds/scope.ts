@@ -29,7 +29,7 @@ export class Scope {
   }
 
   /** The patterns that have matched no code so far. */
-  get unmatched(): string[] | undefined {
+  get unmatchedPatterns(): string[] | undefined {
     return this.#patterns?.filter((pattern) => !this.#matchedPatterns.has(pattern));
   }
 
@@ -50,7 +50,7 @@ export class Scope {
   /** Returns the sites of a file from which to draw. */
   candidates({ binary, path, source }: LoadedFile, { kind, reach }: HoldPolicy): Uint32Array {
     const { flags } = binary.sites;
-    const wanted = kind === 'sync' ? SITE_FLAGS.sync : SITE_FLAGS.sync | SITE_FLAGS.memory;
+    const requiredFlags = kind === 'sync' ? SITE_FLAGS.sync : SITE_FLAGS.sync | SITE_FLAGS.memory;
     // Support code can have a hundred times as many sites as a test, so only the seeds with the full reach include it.
     const omitted = SITE_FLAGS.standard | (reach < 1 ? SITE_FLAGS.support : 0);
     const names = this.#namesOf(path);
@@ -70,7 +70,7 @@ export class Scope {
     let count = 0;
     for (let site = 0; site < flags.length; site++) {
       const isIncluded = isNamed[site] === 1 || (isWhole && (flags[site]! & omitted) === 0);
-      if (isIncluded && (flags[site]! & wanted) !== 0) sites[count++] = site;
+      if (isIncluded && (flags[site]! & requiredFlags) !== 0) sites[count++] = site;
     }
     return sites.subarray(0, count);
   }

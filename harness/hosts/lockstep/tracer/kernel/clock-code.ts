@@ -109,7 +109,7 @@ const FUNCTIONS = {
   ],
 };
 
-export const CODE = Buffer.from(Object.values(FUNCTIONS).flat().join(''), 'hex');
+export const MACHINE_CODE = Buffer.from(Object.values(FUNCTIONS).flat().join(''), 'hex');
 
 /** Returns the instructions that redirect each vDSO function, by symbol name. */
 export function vdsoJumps(): ReadonlyMap<string, Buffer> {

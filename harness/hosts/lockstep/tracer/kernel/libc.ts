@@ -118,10 +118,10 @@ export class CallError extends Error {
 }
 
 /** Returns `result`, or throws if it is an error. */
-export function throwIfError(what: string, result: number): number {
+export function throwIfError(description: string, result: number): number {
   if (result >= 0) return result;
   const name = Object.entries(errno).find(([, number]) => number === -result)?.[0];
-  throw new Error(`${what} failed: ${name ?? result}`);
+  throw new Error(`${description} failed: ${name ?? result}`);
 }
 
 export const POLLIN = 1;

@@ -42,8 +42,8 @@ export function openInRoot(tid: number, path: string): number {
   // The executable stays readable after it was deleted.
   if (path === executableOf(tid)) return openSync(`/proc/${tid}/exe`, 'r');
   const root = openSync(`/proc/${tid}/root`, 'r');
-  const how = encodeLongs(O_CLOEXEC | constants.O_NONBLOCK, 0, RESOLVE_IN_ROOT);
-  const fd = openat2(OPENAT2, root, path, how, how.length);
+  const openHow = encodeLongs(O_CLOEXEC | constants.O_NONBLOCK, 0, RESOLVE_IN_ROOT);
+  const fd = openat2(OPENAT2, root, path, openHow, openHow.length);
   closeSync(root);
   return fd;
 }

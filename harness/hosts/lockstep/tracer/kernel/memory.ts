@@ -2,11 +2,11 @@
 import { closeSync, openSync } from 'node:fs';
 import { CallError, throwIfError, errno, sys, memoryView } from './libc.ts';
 
-const PAGE = 4096;
+const PAGE_BYTES = 4096;
 const MAX_PATH = 4096;
 const MAX_VECTORS = 1024;
 /** The most bytes that Linux transfers in one call. */
-const MAX_TRANSFER = 0x7ffff000;
+const MAX_TRANSFER_BYTES = 0x7ffff000;
 /** The longest time that Linux can represent. */
 const MAX_SECONDS = 9_223_372_036;
 const TWO_TO_THE_32 = 2 ** 32;
@@ -67,7 +67,7 @@ export class Memory {
 
   /** Returns fewer than `length` bytes if the range is not mapped. */
   read(address: number, length: number): Buffer {
-    const bytes = Buffer.allocUnsafe(Math.min(Math.max(0, length), MAX_TRANSFER));
+    const bytes = Buffer.allocUnsafe(Math.min(Math.max(0, length), MAX_TRANSFER_BYTES));
     const read = sys.pread(this.#memoryFile, bytes, bytes.length, address);
     return read === length ? bytes : bytes.subarray(0, Math.max(0, read));
   }
@@ -90,7 +90,7 @@ export class Memory {
 
   /** Returns the bytes before the first one that the program cannot read. */
   loadReadablePrefix(address: number, length: number): Buffer {
-    const bytes = Buffer.allocUnsafe(Math.min(length, MAX_TRANSFER));
+    const bytes = Buffer.allocUnsafe(Math.min(length, MAX_TRANSFER_BYTES));
     for (let at = 0; at < bytes.length; at += WINDOW_SIZE) {
       const size = Math.min(WINDOW_SIZE, bytes.length - at);
       const read = Math.max(0, this.#transferBytes(sys.readMemory, address + at, size));
@@ -124,7 +124,7 @@ export class Memory {
 
   /** Like `string`, but keeps bytes that are not UTF-8. */
   path(address: number): Buffer {
-    const first = this.read(address, Math.min(256, PAGE - (address % PAGE)));
+    const first = this.read(address, Math.min(256, PAGE_BYTES - (address % PAGE_BYTES)));
     const bytes = first.includes(0) ? first : this.read(address, MAX_PATH);
     return bytes.subarray(0, Math.max(0, bytes.indexOf(0)));
   }

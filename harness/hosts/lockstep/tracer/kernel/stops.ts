@@ -5,7 +5,7 @@ import { encodeLongs, SECOND } from './memory.ts';
 
 const WAIT_ALL = 0x40000000;
 const ANY_CHILD = -1;
-export const EVENT = { fork: 1, vfork: 2, clone: 3, exec: 4, seccomp: 7, stop: 128 } as const;
+export const PTRACE_EVENT = { fork: 1, vfork: 2, clone: 3, exec: 4, seccomp: 7, stop: 128 } as const;
 /** The signal of a stop at the entry or exit of a system call. */
 export const SYSCALL_STOP = signals.SIGTRAP | 0x80;
 /** Interval of the watchdog, in µs. */
@@ -67,9 +67,9 @@ export class Stops {
    * thread is reported only after its siblings were collected. Pass `mayEnd` to avoid a delay in that case.
    * `onBusy` is called at each check of the watchdog while the thread computes, and may end the wait with a status.
    */
-  next(tid: number, mayEnd = false, onBusy?: (isLong: boolean) => number | undefined): number {
-    const early = this.earlyStatuses.get(tid);
-    if (early !== undefined && this.earlyStatuses.delete(tid)) return early;
+  nextStatus(tid: number, mayEnd = false, onBusy?: (isLong: boolean) => number | undefined): number {
+    const earlyStatus = this.earlyStatuses.get(tid);
+    if (earlyStatus !== undefined && this.earlyStatuses.delete(tid)) return earlyStatus;
     let watchdog: (() => Activity) | undefined;
     for (let awaited = mayEnd ? ANY_CHILD : tid; ; awaited = ANY_CHILD) {
       const stopped = sys.wait4(awaited, this.#status, WAIT_ALL, null);
@@ -86,7 +86,7 @@ export class Stops {
       if (this.#earlyChecksLeft > 0) setWatchdog(WATCHDOG_INTERVAL_US);
       this.#earlyChecksLeft = 0;
       // A thread that calls `exec` takes over the id of its process.
-      if (stopped === tid || stopEvent(status) === EVENT.exec) return status;
+      if (stopped === tid || stopEvent(status) === PTRACE_EVENT.exec) return status;
       this.earlyStatuses.set(stopped, status);
     }
   }
@@ -94,7 +94,7 @@ export class Stops {
   /** Waits until a thread that is being killed has ended. Returns its status. */
   end(tid: number): number {
     for (;;) {
-      const status = this.next(tid, true);
+      const status = this.nextStatus(tid, true);
       if (!isStop(status)) return status;
     }
   }

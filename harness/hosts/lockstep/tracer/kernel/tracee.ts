@@ -2,7 +2,7 @@
 import { syscallNumber } from '../../syscall-names.ts';
 import { sys } from './libc.ts';
 import type { Memory } from './memory.ts';
-import { EVENT, isStop, stopEvent, stopSignal, SYSCALL_STOP, type Stops } from './stops.ts';
+import { PTRACE_EVENT, isStop, stopEvent, stopSignal, SYSCALL_STOP, type Stops } from './stops.ts';
 import { renewTraps } from './traps.ts';
 
 const PTRACE = {
@@ -97,7 +97,7 @@ export class Tracee {
     sys.ptraceData(PTRACE.setRegs, this.tid, 0, this.#registers);
   }
 
-  /** Runs the thread until its next stop, and returns the wait status. See `Stops.next` for the options. */
+  /** Runs the thread until its next stop, and returns the wait status. See `Stops.nextStatus` for the options. */
   resume(
     signal = 0,
     mayEnd = false,
@@ -107,8 +107,8 @@ export class Tracee {
     this.position = 'elsewhere';
     renewTraps();
     sys.ptrace(PTRACE[request], this.tid, 0, signal);
-    const status = this.#stops.next(this.tid, mayEnd, onBusy && ((isLong) => onBusy(this, isLong)));
-    if (stopEvent(status) === EVENT.seccomp) this.loadCall();
+    const status = this.#stops.nextStatus(this.tid, mayEnd, onBusy && ((isLong) => onBusy(this, isLong)));
+    if (stopEvent(status) === PTRACE_EVENT.seccomp) this.loadCall();
     return status;
   }
 
@@ -126,19 +126,19 @@ export class Tracee {
 
   /** Waits for a stop of a thread that is already running. */
   nextStop(): number {
-    return this.#stops.next(this.tid);
+    return this.#stops.nextStatus(this.tid);
   }
 
   /** Stops a running thread, and returns the wait status. */
   interrupt(): number {
     sys.ptrace(PTRACE.interrupt, this.tid, 0, 0);
-    return this.#stops.next(this.tid, true);
+    return this.#stops.nextStatus(this.tid, true);
   }
 
   /** Runs one instruction, and returns the wait status. */
   singleStep(): number {
     sys.ptrace(PTRACE.singleStep, this.tid, 0, 0);
-    return this.#stops.next(this.tid);
+    return this.#stops.nextStatus(this.tid);
   }
 
   /** Returns whether the SIGTRAP at which the thread has stopped comes from `singleStep`. */
@@ -257,7 +257,7 @@ export class Tracee {
   toSyscallStop(): void {
     for (;;) {
       sys.ptrace(PTRACE.syscall, this.tid, 0, 0);
-      const status = this.#stops.next(this.tid);
+      const status = this.#stops.nextStatus(this.tid);
       if (!isStop(status)) throw new ThreadEndedError(status);
       if (stopSignal(status) === SYSCALL_STOP) return;
     }

@@ -17,7 +17,7 @@ function createThreadParker(isGo?: () => boolean): (number: number, call: string
     const park = (wait: object, deadline: number): unknown => Object.assign(thread, { wait, deadline });
     const thread = threads.get(number) ?? ({ ...shared, number, park } as unknown as Thread);
     threads.set(number, Object.assign(thread, { syscall: syscallNumber(call), wait: undefined }));
-    thread.park({ until }, monitors.adjust(thread, until));
+    thread.park({ deadline: until }, monitors.adjust(thread, until));
     return thread;
   };
 }

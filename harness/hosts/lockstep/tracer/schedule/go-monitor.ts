@@ -16,14 +16,14 @@ const IDLE_CALLS = new Set(
 /** The monitor is the first thread that a Go program creates. */
 const MONITOR_THREAD_NUMBER = 2;
 /** The longest sleep that the monitor asks for by itself. */
-const MAX_MONITOR_SLEEP = 10 * MILLISECOND;
+const MAX_MONITOR_SLEEP_NS = 10 * MILLISECOND;
 /** The monitor takes a processor away at its second look. */
 const ON_TIME_SLEEP_COUNT = 2;
 
 interface MonitorState {
   readonly thread: Thread;
   /** The deadline that the current sleep would have had. */
-  due: number;
+  originalDeadline: number;
   /** How many more sleeps end on time. */
   onTimeSleepsLeft: number;
 }
@@ -49,21 +49,23 @@ export class GoMonitors {
       if (!IDLE_CALLS.has(call)) this.#wakeMonitor(monitor);
       return deadline;
     }
-    monitor.due = deadline;
+    monitor.originalDeadline = deadline;
     if (call !== NANOSLEEP || monitor.onTimeSleepsLeft-- > 0) return deadline;
-    return Math.max(deadline, this.#clock.now + MAX_MONITOR_SLEEP);
+    return Math.max(deadline, this.#clock.now + MAX_MONITOR_SLEEP_NS);
   }
 
   #wakeMonitor(monitor: MonitorState): void {
-    const { thread, due } = monitor;
+    const { thread, originalDeadline } = monitor;
     monitor.onTimeSleepsLeft = ON_TIME_SLEEP_COUNT - (thread.wait === undefined ? 0 : 1);
-    if (thread.wait !== undefined && thread.deadline > due) thread.park(thread.wait, due);
+    if (thread.wait !== undefined && thread.deadline > originalDeadline)
+      thread.park(thread.wait, originalDeadline);
   }
 
   #examineThread(thread: Thread): void {
     if (this.#examinedThreads.has(thread)) return;
     this.#examinedThreads.add(thread);
-    if (this.#isGo(thread)) this.#monitors.set(thread.process, { thread, due: 0, onTimeSleepsLeft: 0 });
+    if (this.#isGo(thread))
+      this.#monitors.set(thread.process, { thread, originalDeadline: 0, onTimeSleepsLeft: 0 });
   }
 }
 

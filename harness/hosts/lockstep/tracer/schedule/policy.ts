@@ -11,8 +11,8 @@ import type { Thread } from '../world/thread.ts';
 import type { GoMonitors } from './go-monitor.ts';
 
 export interface Policy {
-  /** Chooses the thread of the next step. `ready` is in order of creation and not empty. */
-  choose(ready: readonly Thread[]): Thread;
+  /** Chooses the thread of the next step. `readyThreads` is in order of creation and not empty. */
+  choose(readyThreads: readonly Thread[]): Thread;
   /** Returns whether the step ends before the system call that `thread` has reached, after `calls` calls in this step. */
   preempts(thread: Thread, calls: number): boolean;
   /** Called whenever a thread is parked. Returns when its wait ends, which is no earlier than the requested `until`. */
@@ -40,11 +40,11 @@ export class RandomWalk implements Policy {
     this.#switchOdds = SWITCH_ODDS[streams.threads.int(SWITCH_ODDS.length)]!;
   }
 
-  choose(ready: readonly Thread[]): Thread {
-    if (ready.length === 1) return (this.#lastThread = ready[0]!);
+  choose(readyThreads: readonly Thread[]): Thread {
+    if (readyThreads.length === 1) return (this.#lastThread = readyThreads[0]!);
     const [last, random] = [this.#lastThread, this.#streams.threads];
-    if (last !== undefined && ready.includes(last) && random.int(this.#switchOdds) > 0) return last;
-    return (this.#lastThread = ready[random.int(ready.length)]!);
+    if (last !== undefined && readyThreads.includes(last) && random.int(this.#switchOdds) > 0) return last;
+    return (this.#lastThread = readyThreads[random.int(readyThreads.length)]!);
   }
 
   preempts(thread: Thread): boolean {
@@ -52,8 +52,8 @@ export class RandomWalk implements Policy {
   }
 
   deadline(thread: Thread, until: number): number {
-    const late =
+    const deadlineWithSlack =
       until === Infinity ? until : until + TIMER_SLACK.least + this.#streams.slack.int(TIMER_SLACK.spread);
-    return this.#monitors?.adjust(thread, late) ?? late;
+    return this.#monitors?.adjust(thread, deadlineWithSlack) ?? deadlineWithSlack;
   }
 }

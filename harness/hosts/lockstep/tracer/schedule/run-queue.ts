@@ -6,7 +6,7 @@ import { DeadlineHeap } from './deadline-heap.ts';
 
 export class RunQueue implements ThreadQueue {
   /** The runnable threads of programs. This and the other lists are in order of creation. */
-  readonly ready: Thread[] = [];
+  readonly readyThreads: Thread[] = [];
   readonly #driver: Thread[] = [];
   readonly #urgentThreads: Thread[] = [];
   /** The threads that wait for descriptors. */
@@ -20,7 +20,7 @@ export class RunQueue implements ThreadQueue {
   update(thread: Thread): void {
     const { wait, isDriver } = thread;
     const isActive = !thread.hasEnded && !thread.process.isStopped;
-    setMembership(this.ready, thread, isActive && wait === undefined && !isDriver);
+    setMembership(this.readyThreads, thread, isActive && wait === undefined && !isDriver);
     setMembership(this.#driver, thread, isActive && wait === undefined && isDriver);
     setMembership(this.#urgentThreads, thread, isActive && thread.isUrgent);
     setMembership(this.#descriptorWaiters, thread, isActive && wait?.descriptors !== undefined);
@@ -61,7 +61,7 @@ export class RunQueue implements ThreadQueue {
   /** Checks one thread at a time, because the first may take the signal. */
   #takeUrgent(isDriver: boolean): Thread | undefined {
     if (this.#urgentThreads.length === 0) return undefined;
-    for (const thread of this.#urgentThreads.filter((each) => each.isDriver === isDriver)) {
+    for (const thread of this.#urgentThreads.filter((candidate) => candidate.isDriver === isDriver)) {
       thread.isUrgent = false;
       if (thread.wait === undefined) return thread;
       if (!isInterrupted(thread, thread.wait)) continue;

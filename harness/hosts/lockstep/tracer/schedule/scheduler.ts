@@ -17,7 +17,7 @@ const STEP_NS = 5000;
 const IDLE_POLL_MS = 100;
 const MAX_LISTED_THREADS = 8;
 /** No step is possible: all threads wait, and no timer is pending. */
-const IDLE = 'idle';
+const IDLE_RESULT = 'idle';
 
 export class Scheduler implements TurnContext {
   readonly world: World;
@@ -37,8 +37,8 @@ export class Scheduler implements TurnContext {
     for (;;) {
       const end = this.step(limit);
       // A driver always waits for input from the harness, so that is no deadlock.
-      if (end === IDLE && this.world.control !== undefined) this.#queue.poll(IDLE_POLL_MS);
-      else if (end === IDLE) return { kind: 'deadlock', reason: this.#describeWaits() };
+      if (end === IDLE_RESULT && this.world.control !== undefined) this.#queue.poll(IDLE_POLL_MS);
+      else if (end === IDLE_RESULT) return { kind: 'deadlock', reason: this.#describeWaits() };
       else if (end !== undefined) return end;
       else if (this.world.isOver) return { kind: 'exited', code: 0 };
     }
@@ -48,11 +48,11 @@ export class Scheduler implements TurnContext {
   runUntilIdle(steps: number): boolean {
     let end: ReturnType<Scheduler['step']>;
     while (end === undefined && steps-- > 0) end = this.step();
-    return end === IDLE;
+    return end === IDLE_RESULT;
   }
 
   /** Runs one step, after waiting for a runnable thread. Returns how the run has ended, if it has. */
-  step(limit = Infinity): TracerEnd | typeof IDLE | undefined {
+  step(limit = Infinity): TracerEnd | typeof IDLE_RESULT | undefined {
     const { world } = this;
     const { clock, timers, threads } = world;
     const queue = this.#queue;
@@ -61,12 +61,13 @@ export class Scheduler implements TurnContext {
       threads.collectKilled();
       timers.fireUntil(clock.now);
       queue.poll(0);
-      const next = Math.min(timers.next, queue.expire(clock.now));
+      const next = Math.min(timers.nextDeadline, queue.expire(clock.now));
       const thread =
-        queue.takePreferred() ?? (queue.ready.length > 0 ? this.policy.choose(queue.ready) : undefined);
+        queue.takePreferred() ??
+        (queue.readyThreads.length > 0 ? this.policy.choose(queue.readyThreads) : undefined);
       if (thread !== undefined) return this.#runThread(thread);
       if (next < Infinity) clock.now = Math.min(next, limit);
-      else if (world.rootStatus === undefined) return IDLE;
+      else if (world.rootStatus === undefined) return IDLE_RESULT;
     }
     return decodeWaitStatus(world.rootStatus);
   }
@@ -95,13 +96,13 @@ export class Scheduler implements TurnContext {
   }
 
   #describeWaits(): string {
-    const { all } = this.world.threads;
-    const listed = all
+    const { allThreads } = this.world.threads;
+    const listed = allThreads
       .slice(0, MAX_LISTED_THREADS)
       .map((thread) => `${describeThread(thread)} in ${syscallName(thread.syscall)}`);
     return [
       ...listed,
-      ...(all.length > MAX_LISTED_THREADS ? [`${all.length - MAX_LISTED_THREADS} more`] : []),
+      ...(allThreads.length > MAX_LISTED_THREADS ? [`${allThreads.length - MAX_LISTED_THREADS} more`] : []),
     ].join(', ');
   }
 }

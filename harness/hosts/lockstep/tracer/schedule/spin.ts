@@ -6,12 +6,12 @@
  * often it was stopped before. That point must vary: at a fixed one, the thread might always own the lock that the others need.
  */
 import { signals } from '../kernel/libc.ts';
-import { EVENT, isStop, StalledThreadError, stopEvent, stopSignal } from '../kernel/stops.ts';
+import { PTRACE_EVENT, isStop, StalledThreadError, stopEvent, stopSignal } from '../kernel/stops.ts';
 import { REGISTER } from '../kernel/tracee.ts';
 import { MILLISECOND } from '../world/clock.ts';
 import type { Process, Thread, Wait } from '../world/thread.ts';
 import type { World } from '../world/world.ts';
-import type { OnBusy } from './tool.ts';
+import type { BusyThreadHandler } from './tool.ts';
 
 /** A wait status that the kernel never reports: the thread is stopped in a loop that changes nothing. */
 export const IN_CYCLE_STATUS = 0x7fff007f;
@@ -28,12 +28,12 @@ const STOP_STRIDE_FRACTION = (Math.sqrt(5) - 1) / 2;
  */
 const SPIN_LIMITS = { short: 10 * MILLISECOND, most: 4000 * MILLISECOND } as const;
 /** For this long after a sleep, a process is expected to return to the same loop. */
-const KNOWN_LOOP_TTL = 50 * MILLISECOND;
+const KNOWN_LOOP_TTL_NS = 50 * MILLISECOND;
 
 interface KnownLoop {
   readonly addresses: ReadonlySet<number>;
   /** The virtual time until which the process is expected to return to the loop. */
-  expires: number;
+  expiresAt: number;
 }
 
 /** The loop in which each process was last stopped. Any of its threads may continue a preempted goroutine. */
@@ -43,29 +43,29 @@ const knownLoops = new WeakMap<Process, KnownLoop>();
  * Call before a thread resumes. An unknown loop is noticed only after tens of ms of CPU time. A known one is noticed at
  * once, which changes the cost of the run but not its outcome.
  */
-export function watchForSpin(thread: Thread, now: number): OnBusy {
+export function watchForSpin(thread: Thread, now: number): BusyThreadHandler {
   if (thread.isDriver) return undefined;
   const loop = knownLoops.get(thread.process);
-  if (loop === undefined || now > loop.expires) return stopIfBusyTooLong;
+  if (loop === undefined || now > loop.expiresAt) return stopIfBusyTooLong;
   thread.checkSoon();
   return (busy, isLong) => stopInCycle(busy, isLong ? undefined : loop.addresses);
 }
 
-const stopIfBusyTooLong: OnBusy = (thread, isLong) => (isLong ? stopInCycle(thread) : undefined);
+const stopIfBusyTooLong: BusyThreadHandler = (thread, isLong) => (isLong ? stopInCycle(thread) : undefined);
 
 /** Returns the sleep of a thread that has `IN_CYCLE_STATUS`. Throws `StalledThreadError` if it has spun for too long. */
 export function spinSleep(thread: Thread, { clock: { now }, holds }: World): Wait {
   const untilReleased = holds?.endOfBusyWait(thread, true);
-  const until = untilReleased ?? endOfSpinSleep(thread, now);
+  const deadline = untilReleased ?? endOfSpinSleep(thread, now);
   const slowed = untilReleased === undefined ? holds?.endOfSlowdown(thread) : undefined;
-  knownLoops.get(thread.process)!.expires = (slowed ?? until) + KNOWN_LOOP_TTL;
-  return slowed === undefined ? { until } : { until: slowed, ignoresSignals: true };
+  knownLoops.get(thread.process)!.expiresAt = (slowed ?? deadline) + KNOWN_LOOP_TTL_NS;
+  return slowed === undefined ? { deadline } : { deadline: slowed, ignoresSignals: true };
 }
 
 function endOfSpinSleep(thread: Thread, now: number): number {
-  const spent = now - (thread.spinningSince ??= now);
-  if (spent >= SPIN_LIMITS.most) throw new StalledThreadError(true);
-  return now + (spent < SPIN_LIMITS.short ? MILLISECOND : Math.min(spent, SPIN_LIMITS.most - spent));
+  const elapsed = now - (thread.spinningSince ??= now);
+  if (elapsed >= SPIN_LIMITS.most) throw new StalledThreadError(true);
+  return now + (elapsed < SPIN_LIMITS.short ? MILLISECOND : Math.min(elapsed, SPIN_LIMITS.most - elapsed));
 }
 
 /**
@@ -74,7 +74,7 @@ function endOfSpinSleep(thread: Thread, now: number): number {
  */
 function stopInCycle(thread: Thread, only?: ReadonlySet<number>): number | undefined {
   let status = thread.interrupt();
-  if (stopEvent(status) !== EVENT.stop) return status;
+  if (stopEvent(status) !== PTRACE_EVENT.stop) return status;
   thread.loadRegisters();
   if (only?.has(thread.register(REGISTER.rip)) === false) {
     thread.release();
@@ -101,6 +101,6 @@ function stopInCycle(thread: Thread, only?: ReadonlySet<number>): number | undef
     }
   }
   thread.spinStopCount++;
-  knownLoops.set(thread.process, { addresses, expires: 0 });
+  knownLoops.set(thread.process, { addresses, expiresAt: 0 });
   return IN_CYCLE_STATUS;
 }

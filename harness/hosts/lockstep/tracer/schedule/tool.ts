@@ -3,7 +3,7 @@ import type { Thread } from '../world/thread.ts';
 import type { Observer } from './observer.ts';
 
 /** Examines a thread that has computed for a long time. May end the wait for it with a status. */
-export type OnBusy = ((thread: Thread, isLong: boolean) => number | undefined) | undefined;
+export type BusyThreadHandler = ((thread: Thread, isLong: boolean) => number | undefined) | undefined;
 
 /**
  * Resumes threads in the scheduler's place. A tool may stop a thread as often as it likes, but must hide those stops.
@@ -15,5 +15,5 @@ export interface Tool extends Observer {
   /** Called before `resume`, and before the thread passes a breakpoint of a probe. */
   beforeResume?(thread: Thread): void;
   /** Replaces `Tracee.resume`. */
-  resume(thread: Thread, signal: number, mayEnd: boolean, onBusy: OnBusy): number;
+  resume(thread: Thread, signal: number, mayEnd: boolean, onBusy: BusyThreadHandler): number;
 }

@@ -7,7 +7,7 @@ import { emulateInstruction } from '../instructions.ts';
 import { CallError, signals, sys } from '../kernel/libc.ts';
 import { isInterrupted } from '../world/signals.ts';
 import { IN_CYCLE_STATUS, spinSleep, watchForSpin } from './spin.ts';
-import { EVENT, isStop, statFields, stopEvent, stopSignal } from '../kernel/stops.ts';
+import { PTRACE_EVENT, isStop, statFields, stopEvent, stopSignal } from '../kernel/stops.ts';
 import { PASS_THROUGH, RESTART, type Outcome, type Thread, type Wait } from '../world/thread.ts';
 import { ThreadEndedError } from '../kernel/tracee.ts';
 import { UnsupportedError, type World } from '../world/world.ts';
@@ -42,9 +42,9 @@ export function takeTurn(thread: Thread, context: TurnContext): void {
       if (thread.process.isStopped) return;
       if (thread.isDriver && calls < MAX_DRIVER_CALLS) continue;
       if (thread.isDriver)
-        return parkThread(thread, { until: world.clock.deadlineAfter(MILLISECOND) }, context);
+        return parkThread(thread, { deadline: world.clock.deadlineAfter(MILLISECOND) }, context);
       if (isPolling(thread))
-        return parkThread(thread, { until: world.clock.deadlineAfter(MILLISECOND) }, context);
+        return parkThread(thread, { deadline: world.clock.deadlineAfter(MILLISECOND) }, context);
       if (policy.preempts(thread, calls)) return;
     }
   } catch (error) {
@@ -96,7 +96,7 @@ function runHandler(thread: Thread, context: TurnContext): Outcome | undefined {
 
 /** Makes the thread wait. A thread that is not stopped at a system call then continues where it was. */
 function parkThread(thread: Thread, wait: Wait, { world, policy }: TurnContext): void {
-  const until = Math.max(wait.until ?? Infinity, world.clock.now);
+  const until = Math.max(wait.deadline ?? Infinity, world.clock.now);
   thread.park(wait, thread.isDriver ? until : policy.deadline(thread, until));
 }
 
@@ -128,27 +128,27 @@ function runToNextCall(thread: Thread, context: TurnContext): boolean {
     }
     signal = 0;
     switch (stopEvent(status)) {
-      case EVENT.seccomp:
+      case PTRACE_EVENT.seccomp:
         thread.spinningSince = undefined;
         thread.isBusy = clock.isBudgetSpent;
         return true;
-      case EVENT.exec:
+      case PTRACE_EVENT.exec:
         afterExec(thread, world);
         breakpoints.afterExec(process);
         return false;
-      case EVENT.vfork: {
+      case PTRACE_EVENT.vfork: {
         const child = threads.addChild(thread).process;
         child.vforkParent = thread;
         breakpoints.afterFork(process, child);
         parkThread(thread, { ignoresSignals: true }, context);
         return false;
       }
-      case EVENT.fork:
-      case EVENT.clone:
+      case PTRACE_EVENT.fork:
+      case PTRACE_EVENT.clone:
         breakpoints.afterFork(process, threads.addChild(thread).process);
         if (!thread.isDriver) return false;
         break;
-      case EVENT.stop:
+      case PTRACE_EVENT.stop:
         process.isStopped ||= stopSignal(status) !== signals.SIGTRAP;
         break;
       default:

@@ -111,8 +111,8 @@ function quoteBytes(bytes: Buffer): string {
 
 function descriptorText({ tid, process }: Thread, fd: number): string {
   if (fd < 0) return fd === AT_FDCWD ? 'AT_FDCWD' : String(fd);
-  const known = process.descriptors.copiesByFd.get(fd);
-  const peer = known?.kind === 'socket' ? peerAddressOf(known) : undefined;
+  const descriptor = process.descriptors.copiesByFd.get(fd);
+  const peer = descriptor?.kind === 'socket' ? peerAddressOf(descriptor) : undefined;
   if (peer !== undefined && peer.readUInt16LE() !== AF_UNIX) return `${fd}<${addressText(peer)}>`;
   try {
     // Inode numbers and the place of the run's folder differ between two replays.

@@ -8,9 +8,9 @@ import { TIMELINE_FILE, type EntryDetails, type EntryOrigin } from '../../timeli
 import { errno, sys } from '../kernel/libc.ts';
 import { readLong } from '../kernel/memory.ts';
 import { peekUser } from '../kernel/registers.ts';
-import { EVENT, isStop, stopEvent, stopSignal, SYSCALL_STOP } from '../kernel/stops.ts';
+import { PTRACE_EVENT, isStop, stopEvent, stopSignal, SYSCALL_STOP } from '../kernel/stops.ts';
 import { REGISTER } from '../kernel/tracee.ts';
-import type { OnBusy, Tool } from '../schedule/tool.ts';
+import type { BusyThreadHandler, Tool } from '../schedule/tool.ts';
 import { MILLISECOND } from '../world/clock.ts';
 import { signalName } from '../world/signals.ts';
 import type { Thread } from '../world/thread.ts';
@@ -80,7 +80,7 @@ export class Timeline implements Tool {
       this.#recordReturn(thread, peekUser(tid, REGISTER.rip), peekUser(tid, REGISTER.rax));
   }
 
-  resume(thread: Thread, signal: number, mayEnd: boolean, onBusy: OnBusy): number {
+  resume(thread: Thread, signal: number, mayEnd: boolean, onBusy: BusyThreadHandler): number {
     if (!this.#isThreadIncluded(thread)) return thread.resume(signal, mayEnd, onBusy);
     for (let pending = signal; ; pending = 0) {
       const status = thread.resume(
@@ -90,8 +90,8 @@ export class Timeline implements Tool {
         this.#callsInStretch < MAX_CALLS_IN_STRETCH ? 'syscall' : 'cont',
       );
       if (!isStop(status)) return status;
-      if (stopEvent(status) === EVENT.exec) this.#recordReturn(thread, 0, 0);
-      if (stopEvent(status) === EVENT.seccomp || stopSignal(status) === SYSCALL_STOP)
+      if (stopEvent(status) === PTRACE_EVENT.exec) this.#recordReturn(thread, 0, 0);
+      if (stopEvent(status) === PTRACE_EVENT.seccomp || stopSignal(status) === SYSCALL_STOP)
         this.#onSyscallStop(thread);
       if (stopSignal(status) !== SYSCALL_STOP) return status;
     }
@@ -173,11 +173,12 @@ export class Timeline implements Tool {
     this.#outputSize = size;
   }
 
-  #add(who: CallerIdentity, details: EntryDetails): void {
+  #add(callerIdentity: CallerIdentity, details: EntryDetails): void {
     const { clock } = this.#world;
     if (
-      this.#lines.push(`${JSON.stringify({ time: clock.now, step: this.#step, ...who, ...details })}\n`) ===
-      BUFFERED_LINES
+      this.#lines.push(
+        `${JSON.stringify({ time: clock.now, step: this.#step, ...callerIdentity, ...details })}\n`,
+      ) === BUFFERED_LINES
     )
       this.#flush();
   }

@@ -2,15 +2,21 @@
 import { chmodSync, openSync, writeFileSync } from 'node:fs';
 import type { Skew } from '../../../../../nemesis/host.ts';
 import { EPOCH } from '../../protocol.ts';
-import { CODE, CODE_OFFSET, DATA_OFFSETS, SHARED_ADDRESS, SHARED_SIZE } from '../kernel/clock-code.ts';
+import {
+  MACHINE_CODE,
+  CODE_OFFSET,
+  DATA_OFFSETS,
+  SHARED_ADDRESS,
+  SHARED_SIZE,
+} from '../kernel/clock-code.ts';
 import { throwIfError, sys, memoryView } from '../kernel/libc.ts';
 import { encodeInts, readLong, SECOND, writeLong, type Memory } from '../kernel/memory.ts';
 
 export const MILLISECOND = 1e6;
 /** The uptime at the start of a run, in seconds. */
-const INITIAL_UPTIME = 1000;
+const INITIAL_UPTIME_SECONDS = 1000;
 /** The uptime of a machine whose power has just returned, in seconds. */
-const BOOT_DURATION = 10;
+const BOOT_DURATION_SECONDS = 10;
 export const REALTIME = 0;
 export const MONOTONIC = 1;
 const WALL_CLOCKS = [REALTIME, 5, 8, 11];
@@ -49,7 +55,7 @@ export class Clock {
 
   constructor(file: string) {
     this.file = file;
-    writeFileSync(file, Buffer.concat([Buffer.alloc(CODE_OFFSET), CODE], SHARED_SIZE));
+    writeFileSync(file, Buffer.concat([Buffer.alloc(CODE_OFFSET), MACHINE_CODE], SHARED_SIZE));
     chmodSync(file, 0o666); // nodes may run as other users
     const address = throwIfError('mmap', sys.mmap(0, SHARED_SIZE, 3, 1, openSync(file, 'r+'), 0));
     this.#address = address;
@@ -156,18 +162,22 @@ export class Clock {
 
   /** Returns how far clock `id` is ahead of its origin plus the virtual time, in ns. */
   #offsetOf(id: number, owner: ClockOwner): number {
-    return WALL_CLOCKS.includes(id) ? this.skewOf(owner) : -bootTimeOf(owner) - INITIAL_UPTIME * SECOND;
+    return WALL_CLOCKS.includes(id)
+      ? this.skewOf(owner)
+      : -bootTimeOf(owner) - INITIAL_UPTIME_SECONDS * SECOND;
   }
 }
 
 /** Returns the virtual time at which the owner's uptime was 0. */
 export function bootTimeOf({ restartedAt }: ClockOwner): number {
-  return restartedAt === undefined ? -INITIAL_UPTIME * SECOND : restartedAt - BOOT_DURATION * SECOND;
+  return restartedAt === undefined
+    ? -INITIAL_UPTIME_SECONDS * SECOND
+    : restartedAt - BOOT_DURATION_SECONDS * SECOND;
 }
 
 /** Returns the uptime at which the owner's first process could start, in seconds. */
 export function firstUptimeOf({ restartedAt }: ClockOwner): number {
-  return restartedAt === undefined ? INITIAL_UPTIME : BOOT_DURATION;
+  return restartedAt === undefined ? INITIAL_UPTIME_SECONDS : BOOT_DURATION_SECONDS;
 }
 
 /** Returns whether `id` names a clock that shows the wall time or the uptime. */
@@ -176,5 +186,5 @@ export function isSystemClock(id: number): boolean {
 }
 
 function clockOriginOf(id: number): number {
-  return WALL_CLOCKS.includes(id) ? EPOCH : UPTIME_CLOCKS.includes(id) ? INITIAL_UPTIME : 0;
+  return WALL_CLOCKS.includes(id) ? EPOCH : UPTIME_CLOCKS.includes(id) ? INITIAL_UPTIME_SECONDS : 0;
 }

@@ -30,10 +30,10 @@ export class CpuTime {
 
   end(): void {
     const thread = this.#runningThread!;
-    const spent = this.#clock.now - this.#runningSince;
+    const elapsed = this.#clock.now - this.#runningSince;
     this.#runningThread = undefined;
-    thread.cpu.time += spent;
-    thread.process.cpu.time += spent;
+    thread.cpu.time += elapsed;
+    thread.process.cpu.time += elapsed;
     if (thread.hasEnded) return;
     thread.cpu.timers.fireUntil(thread.cpu.time);
     thread.process.cpu.timers.fireUntil(thread.process.cpu.time);
@@ -71,5 +71,5 @@ export class CpuTime {
 }
 
 function timeUntilCpuTimer({ cpu, process }: Thread): number {
-  return Math.min(cpu.timers.next - cpu.time, process.cpu.timers.next - process.cpu.time);
+  return Math.min(cpu.timers.nextDeadline - cpu.time, process.cpu.timers.nextDeadline - process.cpu.time);
 }

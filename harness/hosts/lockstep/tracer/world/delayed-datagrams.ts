@@ -15,7 +15,7 @@ interface DelayedDatagram {
 
 export class DelayedDatagrams {
   readonly #timers: Timers;
-  readonly #pending = new Set<DelayedDatagram>();
+  readonly #pendingDatagrams = new Set<DelayedDatagram>();
 
   constructor(timers: Timers) {
     this.#timers = timers;
@@ -26,18 +26,18 @@ export class DelayedDatagrams {
     const copy = socket.duplicate();
     const deliver = (): void => {
       cancel();
-      this.#pending.delete(datagram);
+      this.#pendingDatagrams.delete(datagram);
       send(copy);
       copy.close();
     };
     const datagram = { owner, port: portOf(localAddressOf(socket)), deliver };
     const cancel = this.#timers.set(at, deliver);
-    this.#pending.add(datagram);
+    this.#pendingDatagrams.add(datagram);
   }
 
   /** Call before `owner` binds a socket to `port`. The datagrams from that port arrive early, which frees it. */
   freePort(owner: string, port: number): void {
-    for (const datagram of this.#pending)
+    for (const datagram of this.#pendingDatagrams)
       if (datagram.owner === owner && datagram.port === port) datagram.deliver();
   }
 }

@@ -167,8 +167,8 @@ export class Descriptors {
 
   /** Returns undefined if the process has no such descriptor. */
   get(number: number): Descriptor | undefined {
-    const known = this.#copies.get(number);
-    if (known !== undefined) return known;
+    const cached = this.#copies.get(number);
+    if (cached !== undefined) return cached;
     const fd = sys.pidfdGetfd(this.#pidfd, number, 0);
     if (fd < 0) return undefined;
     const descriptor = new Descriptor(fd);

@@ -137,10 +137,10 @@ export class TracedDisk {
   }
 
   /**
-   * Makes a file, a range of it, a folder or everything durable once the virtual time `until` and the disk's delay have
+   * Makes a file, a range of it, a folder or everything durable once the virtual time `deadline` and the disk's delay have
    * passed.
    */
-  *sync(file: OpenFile | undefined, until: number, range?: Range): Task<number> {
+  *sync(file: OpenFile | undefined, deadline: number, range?: Range): Task<number> {
     const { files } = this;
     const handle = file?.handle;
     const isSynced = (file !== undefined && handle === undefined) || files.isSynced(handle);
@@ -150,7 +150,7 @@ export class TracedDisk {
         : handle === undefined
           ? files.syncFolder(file.id)
           : files.sync(handle, range);
-    yield { until, ignoresSignals: true };
+    yield { deadline, ignoresSignals: true };
     const error = yield* this.#parkUntil<unknown>((done) =>
       this.diskHealth.sync(isSynced, () => done(null), done),
     );

@@ -36,7 +36,7 @@ export class Disks {
     const clock = this.#clock;
     const disk = new TracedDisk(realpathSync(folder), settings, this.#threads, {
       now: () => clock.now / MILLISECOND,
-      after: (ms, fire) => this.#timers.set(clock.now + Math.round(ms * MILLISECOND), fire),
+      setTimer: (ms, fire) => this.#timers.set(clock.now + Math.round(ms * MILLISECOND), fire),
     });
     this.#disks.set(node, disk);
   }
@@ -71,8 +71,8 @@ export class Disks {
   openFileOf(descriptor: Descriptor): OpenFile | undefined {
     if (this.#disks.size === 0 || (descriptor.kind !== 'file' && descriptor.kind !== 'folder'))
       return undefined;
-    const known = this.#openFiles.get(descriptor);
-    if (known !== undefined) return known ?? undefined;
+    const cached = this.#openFiles.get(descriptor);
+    if (cached !== undefined) return cached ?? undefined;
     const file = this.#openDescriptor(descriptor);
     this.#openFiles.set(descriptor, file ?? null);
     descriptor.onClose = () => file?.disk.close(file);

@@ -51,7 +51,7 @@ export class FileStatus {
   readonly #realStartTime: number;
   #latestRealTime = 0;
   /** By inode. */
-  readonly #times = new Map<string, FileTimes>();
+  readonly #timesByInode = new Map<string, FileTimes>();
   readonly #devices = new Map<number, number>();
   readonly #endpoints = new Map<string, number>();
   readonly #ownUidAndGid = [process.getuid!(), process.getgid!()];
@@ -76,14 +76,14 @@ export class FileStatus {
 
   /** As with `relatime`, only the first read after a change of the file sets its access time. */
   onRead(inode: string): void {
-    const times = this.#times.get(inode);
+    const times = this.#timesByInode.get(inode);
     if (times?.changed === undefined || (times.accessed ?? 0) > times.changed) return;
     times.accessed = this.#clock.now;
     times.given = false;
   }
 
   onCreate(inode: string | undefined): void {
-    if (inode !== undefined) this.#times.delete(inode);
+    if (inode !== undefined) this.#timesByInode.delete(inode);
     this.touch(inode, ['accessed', 'modified', 'changed', 'born']);
   }
 
@@ -113,7 +113,7 @@ export class FileStatus {
     // A file that has changed without the tracer noticing counts as changed when it is first examined.
     if (this.#isRecent(stat, STAT.modified))
       encodeVirtualTime((this.#timesOf(inode).modified ??= this.#clock.now)).copy(stat, STAT.modified);
-    const { accessed, changed, born, given = false } = this.#times.get(inode) ?? {};
+    const { accessed, changed, born, given = false } = this.#timesByInode.get(inode) ?? {};
     const modified = stat.subarray(STAT.modified, STAT.modified + 16);
     if (!given || this.#isRecent(stat, STAT.accessed))
       (accessed === undefined ? modified : encodeVirtualTime(accessed)).copy(stat, STAT.accessed);
@@ -158,8 +158,8 @@ export class FileStatus {
   }
 
   #timesOf(inode: string): FileTimes {
-    if (!this.#times.has(inode)) this.#times.set(inode, {});
-    return this.#times.get(inode)!;
+    if (!this.#timesByInode.has(inode)) this.#timesByInode.set(inode, {});
+    return this.#timesByInode.get(inode)!;
   }
 
   /** Returns whether a time lies within this run in real time. */

@@ -54,22 +54,23 @@ export class Futexes {
   }
 
   #waitingOn(futex: Futex, count: number, bits: number): Waiter[] {
-    const found: Waiter[] = [];
+    const waiters: Waiter[] = [];
     for (const waiter of this.#waiters) {
-      if (found.length >= count) break;
+      if (waiters.length >= count) break;
       if (waiter.thread.wait !== undefined && (waiter.bits & bits) !== 0 && isSameFutex(waiter.futex, futex))
-        found.push(waiter);
+        waiters.push(waiter);
     }
-    return found;
+    return waiters;
   }
 }
 
-const PAGE = 4096;
+const PAGE_BYTES = 4096;
 const sharedRangeCache = new WeakMap<Futex, MappedRange | undefined>();
 
 function isSameFutex(one: Futex, other: Futex): boolean {
   if (one.process.memoryId === other.process.memoryId && one.address === other.address) return true;
-  if (one.isPrivate || other.isPrivate || one.address % PAGE !== other.address % PAGE) return false;
+  if (one.isPrivate || other.isPrivate || one.address % PAGE_BYTES !== other.address % PAGE_BYTES)
+    return false;
   const [a, b] = [sharedRangeOf(one), sharedRangeOf(other)];
   return a !== undefined && a.device === b?.device && a.inode === b.inode && a.from === b.from;
 }

@@ -4,11 +4,11 @@ import type { Descriptor } from './descriptors.ts';
 import { hostOf, localAddressOf, peerAddressOf } from './sockets.ts';
 
 export interface LinkState extends Link {
-  cut: CutMode | undefined;
+  cutMode: CutMode | undefined;
   shape: Shape | null;
-  offered: number;
-  delivered: number;
-  mangled: number;
+  offeredBytes: number;
+  deliveredBytes: number;
+  mangledCount: number;
 }
 
 export class Links {
@@ -18,7 +18,8 @@ export class Links {
   readonly #linkByConnection = new WeakMap<Descriptor, LinkState | null>();
 
   get hasFaults(): boolean {
-    for (const { cut, shape } of this.#states.values()) if (cut !== undefined || shape !== null) return true;
+    for (const { cutMode, shape } of this.#states.values())
+      if (cutMode !== undefined || shape !== null) return true;
     return false;
   }
 
@@ -26,7 +27,15 @@ export class Links {
     const key = `${from} ${to}`;
     let state = this.#states.get(key);
     if (state === undefined) {
-      state = { from, to, cut: undefined, shape: null, offered: 0, delivered: 0, mangled: 0 };
+      state = {
+        from,
+        to,
+        cutMode: undefined,
+        shape: null,
+        offeredBytes: 0,
+        deliveredBytes: 0,
+        mangledCount: 0,
+      };
       this.#states.set(key, state);
     }
     return state;
@@ -34,8 +43,8 @@ export class Links {
 
   /** Returns the link of a TCP connection. */
   linkOfConnection(socket: Descriptor): LinkState | undefined {
-    const known = this.#linkByConnection.get(socket);
-    if (known !== undefined) return known ?? undefined;
+    const cached = this.#linkByConnection.get(socket);
+    if (cached !== undefined) return cached ?? undefined;
     const peer = peerAddressOf(socket);
     const link = peer && this.linkToAddress(peer, socket, undefined);
     if (peer !== undefined) this.#linkByConnection.set(socket, link ?? null);

@@ -6,7 +6,7 @@ import { fstatSync, writeSync } from 'node:fs';
 import type { Files } from '../../../program/disk/files.ts';
 import {
   dataPages,
-  PAGE,
+  PAGE_BYTES,
   overlapsPage,
   ZERO_PAGE,
   type Pages,
@@ -67,10 +67,10 @@ export class MappedFiles {
     const { size } = fstatSync(handle);
     for (const page of new Set([...now.keys(), ...pages.keys()])) {
       const [old, current] = [pages.get(page) ?? ZERO_PAGE, now.get(page) ?? ZERO_PAGE];
-      const length = Math.min(PAGE, size - page * PAGE);
+      const length = Math.min(PAGE_BYTES, size - page * PAGE_BYTES);
       if (!overlapsPage(page, range) || length <= 0 || old.equals(current)) continue;
-      writeSync(handle, old, 0, length, page * PAGE);
-      this.#files.write(handle, page * PAGE, current.subarray(0, length));
+      writeSync(handle, old, 0, length, page * PAGE_BYTES);
+      this.#files.write(handle, page * PAGE_BYTES, current.subarray(0, length));
     }
   }
 }

@@ -7,7 +7,7 @@ import type { Links } from './links.ts';
 import type { Task, Thread } from './thread.ts';
 
 /** Writes to a connection belong to one transfer if they are at most this far apart. */
-const MAX_WRITE_GAP = 2 * MILLISECOND;
+const MAX_WRITE_GAP_NS = 2 * MILLISECOND;
 /** Shorter writes are never split, because threads may rely on them not being interleaved. */
 const ATOMIC_WRITE = 4096;
 
@@ -71,7 +71,7 @@ export class NetworkMoments {
     for (const watch of this.#watchesOf(thread, 'transfer')) {
       const { bytes: limit = TRANSFER_BYTES } = watch.moment;
       const last = watch.transfers.get(socket);
-      const sent = last !== undefined && now - last.at <= MAX_WRITE_GAP ? last.bytes : 0;
+      const sent = last !== undefined && now - last.at <= MAX_WRITE_GAP_NS ? last.bytes : 0;
       const isSplit = length > ATOMIC_WRITE && sent + length > limit;
       const isReached = isSplit || sent >= limit;
       // A transfer counts once, however long it continues.

@@ -26,8 +26,8 @@ import type { Timers } from './timers.ts';
 
 const EPHEMERAL_PORTS = { first: 32_768, count: 28_000 } as const;
 /** What TCP takes to resend a lost segment, and how long a reordered datagram is held, in ms. */
-const RESEND_DELAY = 200;
-const REORDER_DELAY = 10;
+const RESEND_DELAY_MS = 200;
+const REORDER_DELAY_MS = 10;
 /** The size of a segment without data. */
 const SEGMENT_HEADER_SIZE = 60;
 /** First bytes of IPv4 addresses. */
@@ -70,12 +70,12 @@ export class Network {
 
   cut(links: readonly Link[], mode: CutMode): void {
     if (mode === 'discard') throw new Error('a program has no messages of a known form to discard');
-    for (const link of links) this.links.get(link).cut = mode;
+    for (const link of links) this.links.get(link).cutMode = mode;
     this.#onLinksChanged();
   }
 
   heal(links: readonly Link[]): void {
-    for (const link of links) this.links.get(link).cut = undefined;
+    for (const link of links) this.links.get(link).cutMode = undefined;
     this.#onLinksChanged();
   }
 
@@ -85,8 +85,8 @@ export class Network {
 
   counters(links: readonly Link[]): readonly LinkCounters[] {
     return links.map((link) => {
-      const { offered, delivered, mangled } = this.links.get(link);
-      return { offered, delivered, mangled };
+      const { offeredBytes, deliveredBytes, mangledCount } = this.links.get(link);
+      return { offered: offeredBytes, delivered: deliveredBytes, mangled: mangledCount };
     });
   }
 
@@ -118,15 +118,15 @@ export class Network {
 
   /** Returns the cut mode of `link` or of its reverse link, if either is cut. A TCP handshake needs both. */
   cutModeEitherWay(link: LinkState): CutMode | undefined {
-    return link.cut ?? this.links.get({ from: link.to, to: link.from }).cut;
+    return link.cutMode ?? this.links.get({ from: link.to, to: link.from }).cutMode;
   }
 
   countHandshake(link: LinkState): void {
-    link.offered += SEGMENT_HEADER_SIZE;
-    if (link.cut !== undefined) return;
-    link.delivered += SEGMENT_HEADER_SIZE;
+    link.offeredBytes += SEGMENT_HEADER_SIZE;
+    if (link.cutMode !== undefined) return;
+    link.deliveredBytes += SEGMENT_HEADER_SIZE;
     const reverse = this.links.get({ from: link.to, to: link.from });
-    if (reverse.cut !== undefined) reverse.offered += SEGMENT_HEADER_SIZE;
+    if (reverse.cutMode !== undefined) reverse.offeredBytes += SEGMENT_HEADER_SIZE;
   }
 
   /** Leaves a non-blocking socket connecting until the link heals. Returns the result of `connect`. */
@@ -141,18 +141,18 @@ export class Network {
   sendStream(socket: Descriptor, bytes: Buffer): number {
     const link = this.links.linkOfConnection(socket);
     if (link === undefined) return send(socket, bytes);
-    if (link.cut === 'reset') {
-      link.offered += bytes.length;
+    if (link.cutMode === 'reset') {
+      link.offeredBytes += bytes.length;
       disconnect(socket);
       return -errno.ECONNRESET;
     }
     if (this.#queueInOutbox(socket, link, bytes)) {
-      link.offered += bytes.length;
+      link.offeredBytes += bytes.length;
       return bytes.length;
     }
     const sent = send(socket, bytes);
-    link.offered += Math.max(0, sent);
-    link.delivered += Math.max(0, sent);
+    link.offeredBytes += Math.max(0, sent);
+    link.deliveredBytes += Math.max(0, sent);
     return sent;
   }
 
@@ -160,18 +160,18 @@ export class Network {
   takeDatagram(socket: Descriptor, bytes: Buffer, address: Buffer, owner: string): boolean {
     const link = this.links.linkToAddress(address, socket, owner);
     if (link === undefined) return false;
-    const { cut, shape } = link;
-    link.offered += bytes.length;
-    if (cut !== undefined) return true;
+    const { cutMode, shape } = link;
+    link.offeredBytes += bytes.length;
+    if (cutMode !== undefined) return true;
     if (shape === null) {
-      link.delivered += bytes.length;
+      link.deliveredBytes += bytes.length;
       return false;
     }
     if (this.#faultOccurs(link, shape.loss)) return true;
     for (let copies = this.#faultOccurs(link, shape.duplicate) ? 2 : 1; copies > 0; copies--) {
-      const at = this.#arrivalTime(shape, this.#faultOccurs(link, shape.reorder) ? REORDER_DELAY : 0);
+      const at = this.#arrivalTime(shape, this.#faultOccurs(link, shape.reorder) ? REORDER_DELAY_MS : 0);
       this.datagrams.add(socket, owner, at, (copy) => {
-        if (link.cut === undefined) link.delivered += Math.max(0, send(copy, bytes, address));
+        if (link.cutMode === undefined) link.deliveredBytes += Math.max(0, send(copy, bytes, address));
       });
     }
     return true;
@@ -203,21 +203,22 @@ export class Network {
   #queueInOutbox(socket: Descriptor, link: LinkState, content: Buffer | number): boolean {
     const { inode } = socket;
     let outbox = this.#outboxes.get(inode);
-    if (outbox === undefined && link.cut !== 'stall' && link.shape === null) return false;
+    if (outbox === undefined && link.cutMode !== 'stall' && link.shape === null) return false;
     outbox ??= new Outbox(socket, link, this.#clock, this.#timers, () => this.#outboxes.delete(inode));
     this.#outboxes.set(inode, outbox);
     const { shape } = link;
     // TCP hides duplicated and reordered segments, and turns a lost one into a delay.
     const isLost = this.#faultOccurs(link, shape?.loss);
     this.#faultOccurs(link, shape?.duplicate);
-    const extra = (isLost ? RESEND_DELAY : 0) + (this.#faultOccurs(link, shape?.reorder) ? REORDER_DELAY : 0);
+    const extra =
+      (isLost ? RESEND_DELAY_MS : 0) + (this.#faultOccurs(link, shape?.reorder) ? REORDER_DELAY_MS : 0);
     outbox.add(content, shape === null ? this.#clock.now : this.#arrivalTime(shape, extra));
     return true;
   }
 
   #faultOccurs(link: LinkState, probability = 0): boolean {
     const strikes = probability > 0 && this.#random.int(RANDOM_RESOLUTION) < probability * RANDOM_RESOLUTION;
-    if (strikes) link.mangled++;
+    if (strikes) link.mangledCount++;
     return strikes;
   }
 

@@ -37,10 +37,10 @@ export class Outbox {
   /** Delivers what is due, in order. Call again when the link changes. */
   flush(): void {
     const link = this.#link;
-    if (link.cut === 'stall') return;
-    if (link.cut === 'reset') disconnect(this.#socket);
+    if (link.cutMode === 'stall') return;
+    if (link.cutMode === 'reset') disconnect(this.#socket);
     let delivered = 0;
-    for (const item of link.cut === 'reset' ? [] : this.#items) {
+    for (const item of link.cutMode === 'reset' ? [] : this.#items) {
       if (item.at > this.#clock.now || !this.#deliver(item)) {
         this.#items.splice(0, delivered);
         return this.#flushAt(item.at > this.#clock.now ? item.at : this.#clock.now + MILLISECOND);
@@ -59,7 +59,7 @@ export class Outbox {
     if (typeof content === 'number' || content.length === 0) return true;
     const sent = send(this.#socket, content);
     if (sent < 0) return sent !== -errno.EAGAIN;
-    this.#link.delivered += sent;
+    this.#link.deliveredBytes += sent;
     item.content = content.subarray(sent);
     return sent === content.length;
   }

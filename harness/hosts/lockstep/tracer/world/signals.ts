@@ -61,7 +61,7 @@ export function isInterrupted(thread: Thread, wait: Wait): boolean {
   const { pending, blocked, ignored, caught } = readSignalMasks(thread);
   if (pending === 0n) thread.mayHaveSignal = false;
   const effective = caught | ~(ignored | IGNORED_BY_DEFAULT);
-  return (pending & ((effective & ~(wait.blocked ?? blocked)) | (wait.awaited ?? 0n))) !== 0n;
+  return (pending & ((effective & ~(wait.blockedSignals ?? blocked)) | (wait.awaitedSignals ?? 0n))) !== 0n;
 }
 
 /** Makes each signal descriptor of the process readable exactly while one of its signals is pending. */

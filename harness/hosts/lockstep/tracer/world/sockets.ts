@@ -8,7 +8,14 @@ const SOCK_STREAM = 1;
 const SOL_SOCKET = 1;
 export const IPPROTO_TCP = 6;
 const TCP_NODELAY = 1;
-const OPTION = { type: 3, error: 4, receiveTimeout: 20, sendTimeout: 21, listens: 30, domain: 39 } as const;
+const SOCKET_OPTION = {
+  type: 3,
+  error: 4,
+  receiveTimeout: 20,
+  sendTimeout: 21,
+  listens: 30,
+  domain: 39,
+} as const;
 export const MSG_DONTWAIT = 0x40;
 const MSG_NOSIGNAL = 0x4000;
 const SIOCOUTQ = 0x5411;
@@ -30,8 +37,8 @@ const socketTypeCache = new WeakMap<Descriptor, SocketType>();
 export function socketTypeOf(socket: Descriptor): SocketType {
   let type = socketTypeCache.get(socket);
   if (type === undefined) {
-    const domain = readSocketOption(socket, OPTION.domain).readInt32LE();
-    const isStream = readSocketOption(socket, OPTION.type).readInt32LE() === SOCK_STREAM;
+    const domain = readSocketOption(socket, SOCKET_OPTION.domain).readInt32LE();
+    const isStream = readSocketOption(socket, SOCKET_OPTION.type).readInt32LE() === SOCK_STREAM;
     type = { isInternet: domain === AF_INET || domain === AF_INET6, isStream };
     socketTypeCache.set(socket, type);
   }
@@ -41,12 +48,12 @@ export function socketTypeOf(socket: Descriptor): SocketType {
 /** Returns the timeout of blocking calls in ns, or Infinity. */
 export function timeoutOf(descriptor: Descriptor, direction: 'receiveTimeout' | 'sendTimeout'): number {
   if (descriptor.kind !== 'socket') return Infinity;
-  const value = readSocketOption(descriptor, OPTION[direction]);
+  const value = readSocketOption(descriptor, SOCKET_OPTION[direction]);
   return readLong(value) * SECOND + readLong(value, 8) * 1000 || Infinity;
 }
 
 export function isListening(socket: Descriptor): boolean {
-  return readSocketOption(socket, OPTION.listens).readInt32LE() !== 0;
+  return readSocketOption(socket, SOCKET_OPTION.listens).readInt32LE() !== 0;
 }
 
 /** Returns undefined for a socket that is not connected. */
@@ -94,7 +101,7 @@ export function sendAtOnce({ fd }: Descriptor): void {
 /** Resets a connection or abandons an attempt, and clears the resulting error. */
 export function disconnect(socket: Descriptor): void {
   sys.connect(socket.fd, Buffer.alloc(16), 16);
-  readSocketOption(socket, OPTION.error);
+  readSocketOption(socket, SOCKET_OPTION.error);
 }
 
 /** Sends without blocking. Returns the number of bytes sent, or a negative error number. */

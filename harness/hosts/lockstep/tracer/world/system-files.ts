@@ -34,7 +34,7 @@ const formatKilobyteFields = (fields: Record<string, number>): string =>
     .join('');
 
 /** The first match applies. */
-const FILES: readonly (readonly [
+const CONTENTS_BY_PATH_PATTERN: readonly (readonly [
   pattern: string,
   contents: FileContents | ((request: Request) => FileContents),
 ])[] = [
@@ -74,17 +74,19 @@ const FILES: readonly (readonly [
   ['/sys/kernel/mm/transparent_hugepage/(enabled|defrag|hpage_pmd_size)', USE_REAL_FILE],
   ['/(proc|sys)/.*', NO_SUCH_FILE],
 ];
-const RULES = FILES.map(([pattern, contents]) => [new RegExp(`^(?:${pattern})$`), contents] as const);
-const HARNESS_RULES = RULES.slice(0, 1);
+const FILE_RULES = CONTENTS_BY_PATH_PATTERN.map(
+  ([pattern, contents]) => [new RegExp(`^(?:${pattern})$`), contents] as const,
+);
+const HARNESS_RULES = FILE_RULES.slice(0, 1);
 
-/** Returns what `thread` gets when it opens the absolute path `given`. */
-export function systemFile(given: string, thread: Thread, world: World): FileContents {
-  if (!/^\/(proc|sys|etc\/mtab)/.test(given)) return USE_REAL_FILE;
+/** Returns what `thread` gets when it opens the absolute path `rawPath`. */
+export function systemFile(rawPath: string, thread: Thread, world: World): FileContents {
+  if (!/^\/(proc|sys|etc\/mtab)/.test(rawPath)) return USE_REAL_FILE;
   const { pid } = thread.process;
-  const path = given
+  const path = rawPath
     .replace(/^\/proc\/self(?=\/|$)/, `/proc/${pid}`)
     .replace(/^\/proc\/thread-self(?=\/|$)/, `/proc/${pid}/task/${thread.tid}`);
-  const rules = thread.isDriver ? HARNESS_RULES : RULES;
+  const rules = thread.isDriver ? HARNESS_RULES : FILE_RULES;
   const contents = rules.find(([pattern]) => pattern.test(path))?.[1] ?? USE_REAL_FILE;
   try {
     return typeof contents === 'function' ? contents({ path, thread, world }) : contents;
@@ -98,10 +100,10 @@ function readRealFile(path: string): string {
 }
 
 /** Every traced thread is in state `t`, so the state letter comes from the tracer. */
-function stateLetterOf({ path, world }: Request, shown: string): string {
+function stateLetterOf({ path, world }: Request, realState: string): string {
   const [, pid, tid = pid] = /^\/proc\/(\d+)(?:\/task\/(\d+))?/.exec(path)!;
   const thread = world.threads.find(Number(tid));
-  if (thread === undefined || shown === 'Z') return shown === 'Z' ? 'Z' : 'S';
+  if (thread === undefined || realState === 'Z') return realState === 'Z' ? 'Z' : 'S';
   if (thread.process.isStopped) return 'T';
   // A thread that is held or waits for its turn stands for one that was preempted, and that is not asleep.
   return thread.wait === undefined || thread.wait.ignoresSignals === true ? 'R' : 'S';
@@ -145,12 +147,12 @@ function processStatus(request: Request): string {
 }
 
 function machineStat(request: Request): string {
-  const { all, count } = request.world.processors;
+  const { numbers, count } = request.world.processors;
   const idle = Math.floor(uptimeOf(request) * 100);
   const bootTime = EPOCH + Math.floor(bootTimeOf(request.thread.process.group) / SECOND);
   const times = (ticks: number): string => `0 0 0 ${ticks} 0 0 0 0 0 0\n`;
   const rest = `intr 0\nctxt 0\nbtime ${bootTime}\nprocesses 100\nprocs_running 1\nprocs_blocked 0\n`;
-  return `cpu  ${times(idle * count)}${all.map((cpu) => `cpu${cpu} ${times(idle)}`).join('')}${rest}`;
+  return `cpu  ${times(idle * count)}${numbers.map((cpu) => `cpu${cpu} ${times(idle)}`).join('')}${rest}`;
 }
 
 function memoryInfo(): string {

@@ -18,15 +18,15 @@ export type Outcome = number | typeof PASS_THROUGH | typeof RESTART;
 /** The conditions that end a wait. The thread stays stopped at its system call meanwhile. */
 export interface Wait {
   /** The deadline, in virtual time. */
-  readonly until?: number;
+  readonly deadline?: number;
   /** Each entry is a descriptor and the `poll` events to wait for. */
   readonly descriptors?: readonly (readonly [Descriptor, number])[];
   /** The wait ends when `Threads.notify` is called with this value. */
   readonly channel?: unknown;
   /** The signals that are blocked during the call, if the call sets them. */
-  readonly blocked?: bigint | undefined;
+  readonly blockedSignals?: bigint | undefined;
   /** Signals that end the wait even if they are blocked. */
-  readonly awaited?: bigint;
+  readonly awaitedSignals?: bigint;
   readonly ignoresSignals?: boolean;
   /** The wait ends as if for a signal when the process continues after a stop. signal(7) lists these calls. */
   readonly failsAfterStop?: boolean;

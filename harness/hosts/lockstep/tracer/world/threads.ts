@@ -15,7 +15,7 @@ export interface ThreadsListener {
 
 export class Threads {
   /** In order of creation. Every choice among threads follows this order. */
-  readonly all: Thread[] = [];
+  readonly allThreads: Thread[] = [];
   readonly processes = new Map<number, Process>();
   readonly groups = new Map<string, Group>();
   readonly #stops: Stops;
@@ -51,7 +51,7 @@ export class Threads {
   }
 
   find(tid: number): Thread | undefined {
-    return this.all.find((thread) => thread.tid === tid);
+    return this.allThreads.find((thread) => thread.tid === tid);
   }
 
   addProcess(pid: number, group: Group, parent?: Process): Thread {
@@ -68,7 +68,7 @@ export class Threads {
   /** Registers the thread or process that `parent` has just created. */
   addChild(parent: Thread): Thread {
     const tid = parent.newThread();
-    this.#stops.next(tid);
+    this.#stops.nextStatus(tid);
     const { process } = parent;
     const isThread = sys.tgkill(process.pid, tid, 0) === 0;
     const child = isThread ? this.#add(tid, process) : this.addProcess(tid, process.group, process);
@@ -81,7 +81,7 @@ export class Threads {
 
   /** Wakes the threads that wait on `channel`. */
   notify(channel: unknown): void {
-    for (const thread of this.all) if (thread.wait?.channel === channel) thread.wake('ready');
+    for (const thread of this.allThreads) if (thread.wait?.channel === channel) thread.wake('ready');
   }
 
   /** Call after `exec`, which has ended all other threads of the process. */
@@ -161,14 +161,14 @@ export class Threads {
   #add(tid: number, process: Process): Thread {
     const thread = new Thread(tid, process, this.#stops, this.#queue, this.#threadCount++);
     process.threads.add(thread);
-    this.all.push(thread);
+    this.allThreads.push(thread);
     thread.requeue();
     return thread;
   }
 
   #remove(thread: Thread): void {
     thread.process.threads.delete(thread);
-    this.all.splice(this.all.indexOf(thread), 1);
+    this.allThreads.splice(this.allThreads.indexOf(thread), 1);
     thread.hasEnded = true;
     thread.requeue();
     const { task } = thread;

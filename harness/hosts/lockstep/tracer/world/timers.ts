@@ -8,24 +8,24 @@ interface Timer {
 
 export class Timers {
   /** Latest first. Timers for the same time fire in the order of their creation. */
-  readonly #pending: Timer[] = [];
+  readonly #pendingTimers: Timer[] = [];
 
-  get next(): number {
-    return this.#pending.at(-1)?.at ?? Infinity;
+  get nextDeadline(): number {
+    return this.#pendingTimers.at(-1)?.at ?? Infinity;
   }
 
   /** Returns a function that cancels the timer. */
   set(at: number, fire: () => void): () => void {
     const timer = { at, fire };
-    this.#pending.splice(this.#pending.findLastIndex((other) => other.at > at) + 1, 0, timer);
+    this.#pendingTimers.splice(this.#pendingTimers.findLastIndex((other) => other.at > at) + 1, 0, timer);
     return () => {
-      const index = this.#pending.lastIndexOf(timer);
-      if (index >= 0) this.#pending.splice(index, 1);
+      const index = this.#pendingTimers.lastIndexOf(timer);
+      if (index >= 0) this.#pendingTimers.splice(index, 1);
     };
   }
 
   fireUntil(now: number): void {
-    while (this.next <= now) this.#pending.pop()!.fire();
+    while (this.nextDeadline <= now) this.#pendingTimers.pop()!.fire();
   }
 }
 
@@ -36,7 +36,7 @@ export interface TimeBase {
 }
 
 /** A periodic timer fires at most this often, in ns, and then reports several expirations at once. */
-const MIN_PERIOD = 20_000;
+const MIN_PERIOD_NS = 20_000;
 
 /** A timer as `setitimer`, `timer_create` and `timerfd_create` provide it. */
 export class IntervalTimer {
@@ -74,7 +74,7 @@ export class IntervalTimer {
     this.#cancel = this.base.timers.set(Math.max(at, earliest), () => {
       const now = this.base.now();
       const expirations = interval > 0 ? 1 + Math.floor((now - at) / interval) : 1;
-      if (interval > 0) this.arm(at + expirations * interval, interval, now + MIN_PERIOD);
+      if (interval > 0) this.arm(at + expirations * interval, interval, now + MIN_PERIOD_NS);
       else this.disarm();
       this.#onExpiry(expirations);
     });
