@@ -30,7 +30,7 @@ describe.runIf(available)('a command in lockstep', () => {
 
   test('a traced command sees the same machine, random bytes and process order for one seed, and different ones for another', async () => {
     const script = `
-      date -u; od -N8 -x /dev/urandom; mktemp; stat -c '%y %d' $(mktemp); stat -f -c %f /
+      date -u; od -N8 -x /dev/urandom; mktemp -p /tmp; stat -c '%y %d' $(mktemp -p /tmp); stat -f -c %f /
       cat /proc/sys/kernel/random/uuid /proc/loadavg /proc/stat /proc/meminfo /proc/self/stat /proc/self/status
       for name in a b c; do (for turn in 1 2 3 4 5 6; do printf $name; done) & done; wait`;
     const [first, rerun, other] = await Promise.all(
