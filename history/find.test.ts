@@ -20,10 +20,13 @@ test.each([
   [['history.txt', 'jepsen.log', 'test.jepsen', 'history.edn'], 'history.edn'],
   [['jepsen.log', 'history.edn.gz'], 'history.edn.gz'],
   [['jepsen.log', 'results.edn'], 'jepsen.log'],
-])('in a folder that contains %j, the history file is %s', (names, expected) => {
-  createFiles(...names);
-  expect(resolveHistoryPath(folder)).toBe(join(folder, expected));
-});
+])(
+  'a folder resolves to its history file, preferring structured formats to text logs (%j gives %s)',
+  (names, expected) => {
+    createFiles(...names);
+    expect(resolveHistoryPath(folder)).toBe(join(folder, expected));
+  },
+);
 
 test("the path of Jepsen's binary file resolves to the history file beside it", () => {
   createFiles('test.jepsen', 'history.edn');

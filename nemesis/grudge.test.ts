@@ -130,7 +130,7 @@ test.each<[PartitionShape, (count: number) => number]>([
   ['majority-minority', minorityOf],
   ['minority-third', (count) => Math.floor((count - 1) / 3)],
 ])(
-  'the partition shape %s isolates a side of the expected size, and no link crosses the cut',
+  'the partition shape %s isolates the fraction of nodes that its name implies, and no link crosses the cut',
   (shape, size) => {
     fc.assert(
       fc.property(seeds, fc.integer({ min: 4, max: 11 }), (seed, count) => {

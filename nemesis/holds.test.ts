@@ -82,23 +82,25 @@ test.each<{ name: string; steps: string; states: string }>([
   { name: 'pause of a crashed node, crash ends first', steps: '+C +P -C -P', states: 'down down paused up' },
   { name: 'pause of a crashed node, pause ends first', steps: '+C +P -P -C', states: 'down down down up' },
   { name: 'one after the other', steps: '+P -P +C -C', states: 'paused up down up' },
-])('overlapping node faults ($name) give the states $states', ({ steps, states }) =>
-  withFixture(async ({ host, holds }) => {
-    const releaseByLane = new Map<string, ReleaseHold>();
-    const seen: string[] = [];
-    for (const step of steps.split(' ')) {
-      const lane = step[1]!;
-      if (step[0] === '+')
-        releaseByLane.set(
-          lane,
-          await holds.holdNodes(['n1'], lane.toLowerCase() === 'p' ? 'paused' : 'down'),
-        );
-      else await releaseByLane.get(lane)!();
-      seen.push(host.state('n1'));
-    }
-    expect(seen.join(' ')).toBe(states);
-    expect(host.activeFaults()).toEqual([]);
-  })(),
+])(
+  'a crash takes precedence over a pause, and a node is up only when all its faults have ended ($name: $states)',
+  ({ steps, states }) =>
+    withFixture(async ({ host, holds }) => {
+      const releaseByLane = new Map<string, ReleaseHold>();
+      const seen: string[] = [];
+      for (const step of steps.split(' ')) {
+        const lane = step[1]!;
+        if (step[0] === '+')
+          releaseByLane.set(
+            lane,
+            await holds.holdNodes(['n1'], lane.toLowerCase() === 'p' ? 'paused' : 'down'),
+          );
+        else await releaseByLane.get(lane)!();
+        seen.push(host.state('n1'));
+      }
+      expect(seen.join(' ')).toBe(states);
+      expect(host.activeFaults()).toEqual([]);
+    })(),
 );
 
 test(

@@ -28,7 +28,7 @@ function createFixture(count = 5): {
   return { clock, host, resolve };
 }
 
-test('sets of target nodes have the expected sizes, keep the order of the nodes, and are the same for the same seed', async () => {
+test('fault targets select one node, a minority, a majority or all as named, in node order and deterministically for a seed', async () => {
   await fc.assert(
     fc.asyncProperty(fc.integer(), fc.integer({ min: 3, max: 9 }), async (seed, count) => {
       const { host, resolve } = createFixture(count);

@@ -15,7 +15,7 @@ const OBJECTS = ['kv', 'set', 'counter', 'queue', 'lock', 'unique-ids', 'bank'] 
 const FAULTS = 'nemesis: [{ fault: partition, shape: clients, every: 2s, for: 600ms }]';
 
 describe.each(OBJECTS)('%s', (object) => {
-  test('a correct system is valid, also when clients are cut off from it', async () => {
+  test('each workload gives a valid run on a correct system, even if clients are cut off from it', async () => {
     for (const seed of [1, 2, 3]) {
       const { verdict, checks } = await simulate(planOf(catalogue, object, { seed, extraYaml: FAULTS }));
       expect(verdict, JSON.stringify(checks)).toBe('valid');

@@ -58,7 +58,7 @@ test.each<[string, string]>([
   ['{ model: stack, functions: { push: { value: item } } }', 'a string with the counter {n}'],
   ['{ model: multi-register, functions: { txn: {} } }', 'missing field `value`'],
   ['{}', 'missing field `name`'],
-])('the workload %s is rejected with "%s"', (workload, expectedMessage) => {
+])('an invalid workload definition is rejected with the cause (%s: "%s")', (workload, expectedMessage) => {
   expect(() => planOf(workload)).toThrow(expectedMessage);
 });
 

@@ -198,10 +198,13 @@ describe('the register on a key-value client', () => {
     ['digits that no register wrote stay text', '017', '017'],
     ['text stays text', '1e3', '1e3'],
     ['an empty string stays empty', '', ''],
-  ])('a value from the client is converted for the register: %s', (_, value, expected) => {
-    const completion = register.fromClient({ f: 'read', key: 'k1' }, { type: 'ok', value, node: 'n2' });
-    expect(completion).toEqual({ type: 'ok', value: expected, node: 'n2' });
-  });
+  ])(
+    'the register workload converts a read result to an integer only if it is in canonical decimal form: %s',
+    (_, value, expected) => {
+      const completion = register.fromClient({ f: 'read', key: 'k1' }, { type: 'ok', value, node: 'n2' });
+      expect(completion).toEqual({ type: 'ok', value: expected, node: 'n2' });
+    },
+  );
 
   test('every integer round-trips through the key-value client', () => {
     fc.assert(

@@ -314,11 +314,14 @@ const histories = fc
   });
 
 describe('gfs-regions', () => {
-  test.each(cases)('the gfs-regions check gives the expected verdict: %s', (_, text, verdict, summary) => {
-    const result = judge(gfsRegions(), ops(text));
-    expect(result, text).toMatchObject({ checker: 'gfs-regions', verdict });
-    expect(result.summary).toMatch(summary);
-  });
+  test.each(cases)(
+    'the gfs-regions check requires reads to return whole written values, and to agree after the staleness bound (%s)',
+    (_, text, verdict, summary) => {
+      const result = judge(gfsRegions(), ops(text));
+      expect(result, text).toMatchObject({ checker: 'gfs-regions', verdict });
+      expect(result.summary).toMatch(summary);
+    },
+  );
 
   test('the gfs-regions check accepts the history of a linearizable register', () => {
     fc.assert(

@@ -201,11 +201,14 @@ const mutations: readonly ((op: Op, n: number) => Json)[] = [
 ];
 
 describe('record-append', () => {
-  test.each(cases)('the record-append check gives the expected verdict: %s', (_, text, verdict, summary) => {
-    const result = judge(recordAppend(), ops(text));
-    expect(result, text).toMatchObject({ checker: 'record-append', verdict });
-    expect(result.summary).toMatch(summary);
-  });
+  test.each(cases)(
+    'the record-append check requires each acknowledged record to be read whole at its offset, and allows duplicates (%s)',
+    (_, text, verdict, summary) => {
+      const result = judge(recordAppend(), ops(text));
+      expect(result, text).toMatchObject({ checker: 'record-append', verdict });
+      expect(result.summary).toMatch(summary);
+    },
+  );
 
   test('the record-append check accepts a file with at-least-once appends and no stale reads', () => {
     fc.assert(

@@ -140,11 +140,14 @@ test.each<[string, Call[]]>([
   ],
   ['duplicate token: op 0 and op 2 both got token 7', [call(2, 'acquire', 6, 7)]],
   ['token went back: op 2 got token 3, although op 0 had already got 7', [call(2, 'acquire', 6, 3)]],
-])('the lease check reports %s', (summary, calls) => {
-  const result = check([call(1, 'acquire', 1, 7), ...calls]);
-  expect(result.summary).toBe(summary);
-  expect((result.details as BreachDetails).breaches.count).toBe(1);
-});
+])(
+  'the lease check reports one violation for overlapping holders or a non-increasing fencing token: %s',
+  (summary, calls) => {
+    const result = check([call(1, 'acquire', 1, 7), ...calls]);
+    expect(result.summary).toBe(summary);
+    expect((result.details as BreachDetails).breaches.count).toBe(1);
+  },
+);
 
 test('a lease that changes holder early during a clock fault is valid, with a warning', () => {
   const calls = [call(1, 'acquire', 1, 7), call(2, 'acquire', 2, 8)];
@@ -178,7 +181,7 @@ test.each([
   ['token', 7, /the guard refused 1 late write$/],
   ['token', undefined, /needs tokens/],
 ] as const)(
-  'the lease check reports a write after expiry according to the guard (%s) and the fencing token (%s)',
+  "the lease check reports an expired holder's write as a lost update only with the guard `none` (guard: %s, token: %s)",
   (guard, token, summary) => {
     const calls = [
       call(1, 'acquire', 1, token),

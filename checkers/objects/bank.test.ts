@@ -33,9 +33,12 @@ test.each([
     /no transfer succeeded/,
   ],
   ['unknown: a balance is not an integer', '0 0 invoke read\n1 0 ok read {"a1":0.5}', 'unknown', /integers/],
-])('the bank check gives %s', async (_, history, verdict, summary) => {
-  expect(await judge(bank(), ops(history))).toMatchObject({
-    verdict,
-    summary: expect.stringMatching(summary) as unknown,
-  });
-});
+])(
+  'the bank check requires the account balances to have the same total in every read (%s)',
+  async (_, history, verdict, summary) => {
+    expect(await judge(bank(), ops(history))).toMatchObject({
+      verdict,
+      summary: expect.stringMatching(summary) as unknown,
+    });
+  },
+);

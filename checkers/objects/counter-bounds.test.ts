@@ -147,11 +147,14 @@ const cases: readonly [name: string, history: string, verdict: string, summary: 
 ];
 
 describe('counter', () => {
-  test.each(cases)('the counter check gives the expected verdict: %s', (_, history, verdict, summary) => {
-    const result = judge(counterBounds(), ops(history));
-    expect(result, history).toMatchObject({ checker: 'counter', verdict });
-    expect(result.summary).toMatch(summary);
-  });
+  test.each(cases)(
+    'the counter check requires each read to lie within the range that earlier and concurrent additions allow (%s)',
+    (_, history, verdict, summary) => {
+      const result = judge(counterBounds(), ops(history));
+      expect(result, history).toMatchObject({ checker: 'counter', verdict });
+      expect(result.summary).toMatch(summary);
+    },
+  );
 
   test('the counter check starts from the given initial value', () => {
     const history = ops(`0 0 invoke read

@@ -120,7 +120,7 @@ describe('draws', () => {
     ],
     ['unknown: an unsupported function', '0 0 invoke write x 1', 'unknown', /op 0 .*expected read, draw/],
   ])(
-    'the draws check (generated tokens are distinct, and reads see the latest) gives %s',
+    'the check of randomly drawn tokens requires distinct tokens, and reads that return the latest one (%s)',
     async (_, text, verdict, summary) => {
       const result = await judge(new Draws(), ops(text));
       expect(result, text).toMatchObject({ checker: 'draws', verdict });

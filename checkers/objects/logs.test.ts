@@ -48,9 +48,12 @@ test.each([
   ['phantom: 5 of k1', ['poll null {"k1":[[0,5]]}']],
   ['offset 0 after 0', [...SENDS, 'poll null {"k1":[[0,7]]}', 'poll null {"k1":[[0,7]]}']],
   ['offset 2 after 0, without 1', [...SENDS, 'poll null {"k1":[[0,7]]}', 'poll null {"k1":[[2,9]]}']],
-])('the logs check reports %s', (problem, steps) => {
-  expect(check(...steps)).toMatch(new RegExp(`^invalid: .*${problem}`));
-});
+])(
+  'the logs check gives invalid if messages and offsets are inconsistent between sends and polls: %s',
+  (problem, steps) => {
+    expect(check(...steps)).toMatch(new RegExp(`^invalid: .*${problem}`));
+  },
+);
 
 test('the logs check accepts offsets that are sparse or exceed the precision of a double', () => {
   const [a, b, c] = ['1', '2', '3'].map((last) => `{"#int":"170000000000000000${last}"}`);

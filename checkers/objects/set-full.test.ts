@@ -203,7 +203,7 @@ const cases: readonly [
 
 describe('set-full', () => {
   test.each(cases)(
-    'the set-full check gives the expected verdict: %s (%#)',
+    'the set-full check requires added elements to appear in reads and stay there, and allows no others (%s; case %#)',
     (_, history, linearizable, verdict, summary) => {
       const result = checkHistory(ops(history), { linearizable });
       expect(result, history).toMatchObject({ verdict });

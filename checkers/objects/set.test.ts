@@ -198,11 +198,14 @@ const cases: readonly [name: string, history: string, verdict: string, summary: 
 ];
 
 describe('set', () => {
-  test.each(cases)('the set check gives the expected verdict: %s', (_, history, verdict, summary) => {
-    const result = judge(set(), ops(history));
-    expect(result, history).toMatchObject({ checker: 'set', verdict });
-    expect(result.summary).toMatch(summary);
-  });
+  test.each(cases)(
+    'the set check requires the final read to contain each acknowledged element once, and none that was not added (%s)',
+    (_, history, verdict, summary) => {
+      const result = judge(set(), ops(history));
+      expect(result, history).toMatchObject({ checker: 'set', verdict });
+      expect(result.summary).toMatch(summary);
+    },
+  );
 
   test('with `refused: report`, a present element whose add failed is counted but is not a violation', () => {
     const history = ops(`0 0 invoke add 1

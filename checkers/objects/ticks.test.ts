@@ -69,11 +69,14 @@ describe('ticks', () => {
       'unknown',
       /op 1 .*expected a time/,
     ],
-  ])("the ticks check (a system's clock never runs backwards) gives %s", (_, text, verdict, summary) => {
-    const result = judge(ticks(), ops(text));
-    expect(result, text).toMatchObject({ checker: 'ticks', verdict });
-    expect(result.summary).toMatch(summary);
-  });
+  ])(
+    'the check for a monotonic clock requires that a later request never gets an earlier time (%s)',
+    (_, text, verdict, summary) => {
+      const result = judge(ticks(), ops(text));
+      expect(result, text).toMatchObject({ checker: 'ticks', verdict });
+      expect(result.summary).toMatch(summary);
+    },
+  );
 
   test('the check for a monotonic clock gives invalid exactly when no order of the requests has non-decreasing times', () => {
     const verdicts = { valid: 0, invalid: 0 };

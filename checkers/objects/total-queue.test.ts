@@ -200,11 +200,14 @@ function detailsOf(details: Json): TotalQueueDetails {
 }
 
 describe('total-queue', () => {
-  test.each(cases)('the total-queue check gives the expected verdict: %s', (_, history, verdict, summary) => {
-    const result = judge(totalQueue(), ops(history));
-    expect(result, history).toMatchObject({ checker: 'total-queue', verdict });
-    expect(result.summary).toMatch(summary);
-  });
+  test.each(cases)(
+    'the total-queue check requires every enqueued element to be dequeued, and allows no others (%s)',
+    (_, history, verdict, summary) => {
+      const result = judge(totalQueue(), ops(history));
+      expect(result, history).toMatchObject({ checker: 'total-queue', verdict });
+      expect(result.summary).toMatch(summary);
+    },
+  );
 
   test('the total-queue check treats a duplicate dequeue as a violation only if the option asks for it', () => {
     const history = ops(`${ACKNOWLEDGED_ENQUEUE}

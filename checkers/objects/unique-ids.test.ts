@@ -58,11 +58,14 @@ function history(ids: readonly Json[]): Op[] {
 }
 
 describe('unique-ids', () => {
-  test.each(cases)('the unique-ids check gives the expected verdict: %s', (_, text, verdict, summary) => {
-    const result = judge(uniqueIds(), ops(text));
-    expect(result, text).toMatchObject({ checker: 'unique-ids', verdict });
-    expect(result.summary).toMatch(summary);
-  });
+  test.each(cases)(
+    'the unique-ids check requires all successfully generated IDs to be distinct (%s)',
+    (_, text, verdict, summary) => {
+      const result = judge(uniqueIds(), ops(text));
+      expect(result, text).toMatchObject({ checker: 'unique-ids', verdict });
+      expect(result.summary).toMatch(summary);
+    },
+  );
 
   test('the unique-ids check lists duplicate IDs, most frequent first', () => {
     const { details } = judge(uniqueIds(), history([5, 'x', 5, 7, 7, 7]));

@@ -65,7 +65,7 @@ test.each([
     '2030-01-01 00:00:01 UTC [7] LOG:  server process (PID 9) was terminated by signal 11: Segmentation fault',
     'server process (PID 9) was terminated by signal 11: Segmentation fault',
   ],
-])('%s is reported with the line that shows its cause', (_, output, cause) => {
+])("the crash detector extracts the cause of %s from a program's output", (_, output, cause) => {
   expect(causesIn(`starting\n${output}`)).toEqual([cause]);
 });
 

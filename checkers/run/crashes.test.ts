@@ -39,9 +39,12 @@ test.each([
   ],
   ['it exited with code 3; last output: bye', 'crash: exit code 3'],
   ['TypeError: entry is undefined\n    at apply (node.js:4:1)', 'crash: TypeError: entry is undefined'],
-])('a node exit with the reason %j is a finding of the kind %j', (reason, kind) => {
-  expect(check([successfulGet, exit(reason)])).toMatchObject({ verdict: 'invalid', kinds: [kind] });
-});
+])(
+  "a node's unexpected exit (%j) makes the run invalid, and is classified by its cause as %j",
+  (reason, kind) => {
+    expect(check([successfulGet, exit(reason)])).toMatchObject({ verdict: 'invalid', kinds: [kind] });
+  },
+);
 
 test.each<[string, readonly Line[]]>([
   ['before any operation succeeded', [exit('it exited with code 1: unknown flag')]],

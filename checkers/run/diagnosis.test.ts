@@ -20,7 +20,7 @@ function warningsOf(outcome: string, statuses: readonly object[], lines: readonl
   return judge(new NonVacuity({ okOps: 1, faults: 0 }, logs), ops).warnings;
 }
 
-test('a run without a successful operation names the statuses and the most frequent problem in the logs', () => {
+test("if no operation succeeds, warnings show the nodes' last statuses and the most frequent problem in their logs", () => {
   const statuses = [
     status('n1', followerStatus),
     status('n2', followerStatus),
@@ -40,7 +40,7 @@ test('a run without a successful operation names the statuses and the most frequ
   ]);
 });
 
-test('a run whose leader commits without a successful operation points to the client', () => {
+test('if no operation succeeds although the leader commits entries, a warning suggests checking the client', () => {
   const statuses = [1, 5].map((commit) => status('n1', { role: 'leader', leader: 'n1', term: 2, commit }));
   expect(warningsOf('info', statuses, [])).toEqual([
     'last statuses: n1 leader in term 2; entries were committed, so check the client',

@@ -73,7 +73,7 @@ const cases: readonly [
 
 describe('log-pattern', () => {
   test.each(cases)(
-    'the log-pattern check gives the expected result: %s',
+    'the log-pattern check passes only if the node logs are readable and no line matches the pattern (%s)',
     (_, pattern, logs, verdict, summary) => {
       const result = new LogPattern(pattern, () => logs).finish();
       expect(result).toMatchObject({ checker: 'log-pattern', verdict, summary });

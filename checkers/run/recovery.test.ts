@@ -51,7 +51,7 @@ const recoveryCases: [name: string, lines: readonly Line[], verdict: string, sum
   ['no operation follows the start of the final reads', [finalReadsMark], 'unknown', /no final reads/],
 ];
 test.each(recoveryCases)(
-  'the recovery check gives the expected verdict: %s',
+  'the recovery check passes only if every final read is answered after the faults are healed: %s',
   (_, lines, verdict, summary) => {
     const result = runChecker(new Recovery(), lines);
     expect(result.verdict).toBe(verdict);

@@ -133,11 +133,14 @@ const cases: readonly [name: string, history: string, verdict: string, summary: 
 ];
 
 describe('sequential', () => {
-  test.each(cases)('the sequential check gives the expected verdict: %s', (_, history, verdict, summary) => {
-    const result = judge(new Sequential(register()), ops(history));
-    expect(result, history).toMatchObject({ checker: 'sequential', verdict });
-    expect(result.summary).toMatch(summary);
-  });
+  test.each(cases)(
+    "the sequential-consistency check requires one legal order of all operations that keeps each process's order (%s)",
+    (_, history, verdict, summary) => {
+      const result = judge(new Sequential(register()), ops(history));
+      expect(result, history).toMatchObject({ checker: 'sequential', verdict });
+      expect(result.summary).toMatch(summary);
+    },
+  );
 
   test('the sequential-consistency check gives unknown if the search is too large', () => {
     const { verdict, summary } = judge(new Sequential(kv(), { configurations: 0 }), ops(REORDERED_APPENDS));

@@ -72,9 +72,14 @@ test.each([
   [`0 trim 5; 0 ok; ${poll(A, B, { ended: true, oldest: 5 })}`, 'wrong end of stream'],
   ['0 put @x "c"; 0 ok 4', 'position went back: op 6 got position 4, although op 2 had already got 5'],
   ['0 put @x "c"; 2 put @x "d"; 0 ok 7; 2 ok 7', 'position reused'],
-])('after two puts, a watch stream with the polls %s gets the result: %s', (rest, expected) => {
-  expect(verdictOf(historyOf(`${SETUP_OPS}; ${rest}`.split('; '))).slice(0, expected.length)).toBe(expected);
-});
+])(
+  'the watch check requires a stream to deliver every change once and in order (ops after two puts: %s; result: %s)',
+  (rest, expected) => {
+    expect(verdictOf(historyOf(`${SETUP_OPS}; ${rest}`.split('; '))).slice(0, expected.length)).toBe(
+      expected,
+    );
+  },
+);
 
 test('the watch summary counts the missing events that polls of unknown outcome may have received', () => {
   const checker = new Watch();
@@ -98,7 +103,7 @@ test.each<[Delivery, string, string]>([
   ['latest', `${BATCH}; 0 put @y "e"; 0 ok 7; ${poll(OVERWRITE_EVENT, event(7, 'y', 'e'))}`, 'valid'],
   ['latest', `${BATCH}; 0 put @x "e"; 0 ok 7; ${poll(OVERWRITE_EVENT, event(7, 'x', 'e'))}`, 'partial batch'],
 ])(
-  'with the delivery guarantee %s, a watch stream with the polls %s gets the result: %s',
+  'the watch check allows only the repeats and gaps that the delivery guarantee %s permits (ops: %s; result: %s)',
   (delivery, rest, expected) => {
     const history = historyOf(`${SETUP_OPS}; ${rest}`.split('; '));
     expect(verdictOf(history, delivery).slice(0, expected.length)).toBe(expected);
@@ -197,7 +202,7 @@ test.for<[string, (batches: Json[]) => Json[], RegExp]>([
   ['repeats a change', (batches) => [...batches, ...batches.slice(0, 1)], /^event out of order/],
   ['splits batches', (batches) => batches.flat(), /^(partial batch|event out of order)/],
 ])(
-  'the watch workload gets the expected verdict against a store that %s',
+  'a history of the watch workload is valid only if the store delivers its changes intact: a store that %s',
   { tags: ['drawn'] },
   ([, damage, expected]) => {
     let checked = 0;

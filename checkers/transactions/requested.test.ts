@@ -161,20 +161,23 @@ test.each<[Steps, string]>([
     ],
     'with row 3 before it inserted that row itself',
   ],
-])('an anomaly in the selects %j gets an explanation', (steps, sentence) => {
-  const { verdict, proofs } = check(
-    concurrentHistory(
-      [
-        ['insert', 'g', 1],
-        ['insert', 'g', 2],
-      ],
-      steps,
-    ),
-    'serializable',
-  );
-  expect(verdict).toBe('invalid');
-  expect(proofs.flatMap(({ sentences }) => sentences).join('\n')).toContain(`T1 selected g ${sentence}`);
-});
+])(
+  'a transaction whose selects contradict the inserts is invalid, and the explanation names the row: %j',
+  (steps, sentence) => {
+    const { verdict, proofs } = check(
+      concurrentHistory(
+        [
+          ['insert', 'g', 1],
+          ['insert', 'g', 2],
+        ],
+        steps,
+      ),
+      'serializable',
+    );
+    expect(verdict).toBe('invalid');
+    expect(proofs.flatMap(({ sentences }) => sentences).join('\n')).toContain(`T1 selected g ${sentence}`);
+  },
+);
 
 test('a transaction history whose predicates cannot be checked is rejected', () => {
   const duplicateInserts = concurrentHistory([['insert', 'g', 1]], [['insert', 'g', 1]]);

@@ -63,7 +63,7 @@ test.each([
 });
 
 test.each(['docs/reference/history.md', 'checkers/porcupine/MODELS.md'])(
-  'the custom model of %s accepts only correct histories',
+  'the example model in %s accepts correct histories and rejects a stale read',
   async (page) => {
     const text = readFileSync(new URL(`../../${page}`, import.meta.url), 'utf8');
     const [, source] = /const thermostat = (\{\n[^]*?\n\});/.exec(text)!;

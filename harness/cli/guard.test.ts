@@ -85,7 +85,7 @@ describe('an error in a stage of a run', () => {
     expect(check.stdout, check.stderr).toMatch(/[✓?] linearizable/);
   };
   test.each([['recording to', 'in its listener']] as const)(
-    'an error thrown at the run\'s progress line "%s", %s, ends the run with a message',
+    'an internal error after the progress line "%s" (thrown %s) ends the run with a one-line message and exit code 255',
     ends,
   );
   test.each([
@@ -95,7 +95,7 @@ describe('an error in a stage of a run', () => {
     ['checking the history', 'in its listener'],
     ['to reproduce', 'in an event'],
   ] as const)(
-    'an error thrown at the run\'s progress line "%s", %s, ends the run with a message',
+    'an internal error after the progress line "%s" (thrown %s) ends the run with a one-line message and exit code 255',
     { tags: ['deep'] },
     ends,
   );

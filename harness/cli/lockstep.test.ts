@@ -53,7 +53,7 @@ describe.runIf(available)('host lockstep', { tags: ['deep'] }, () => {
     expect(exitCode).toBe(2);
   });
 
-  test("a node's network device is up from the start, so that nothing about it depends on real time", async () => {
+  test("a node's network device is already up, without an IPv6 address, when its setup command runs", async () => {
     const check = 'ip link show eth0 | grep "state UP" && ! ip -6 addr show eth0 | grep inet6';
     const faultline = smallStore({
       system: { setup: ['sh', '-c', check] },

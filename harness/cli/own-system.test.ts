@@ -85,7 +85,7 @@ test('a simulated system that never recovers is a violation, however large `sett
 });
 
 test.each(['explore', 'shrink', 'repeat'])(
-  'the error of the command %s for a plan with real programs does not suggest changing an option',
+  '`faultline %s` exits with 254 on a Maelstrom plan that it cannot run, without suggesting --host',
   { tags: ['deep'] },
   async (command) => {
     writeFileSync(

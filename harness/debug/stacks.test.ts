@@ -36,7 +36,7 @@ describe.runIf(canDebug)('stacks', { tags: ['deep'] }, () => {
     ['stall', /was still running at 5\.000 s[^]*poll_forever \(failures\.c:\d+\)/, 'stall: timeout'],
     ['spin', /was spinning.*\n {2}thread 1\n {4}count_forever/, undefined],
   ])(
-    'a command that fails with "%s" is reported with the stacks of the threads involved, under the same signature',
+    'exec prints the thread stacks of a command that crashes or hangs, and keeps them out of the failure signature: %s',
     async (mode, stacks, signature) => {
       const project = await Project.create(BUILD_FAILURES);
       const { all } = await project.exec('--timeout', '5s', '--limit', '300ms', '--', './failures', mode);

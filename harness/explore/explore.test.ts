@@ -61,7 +61,7 @@ test.each([
   { firstCrash: 100, seeds: 5 },
   { firstCrash: 101, seeds: 50 },
 ])(
-  'with keepGoing, explore runs $seeds of 50 seeds from 100 if all from $firstCrash on end in the same error',
+  'with keepGoing, explore stops early on a repeated error only if every seed has had it ($seeds of 50 seeds run; errors from seed $firstCrash)',
   async ({ firstCrash, seeds }) => {
     const { options } = setUpExploration(
       ({ seed }) => (seed < firstCrash ? judgedSeed() : { kind: 'crashed', error: 'no client library' }),

@@ -30,8 +30,9 @@ describe('parsing the shard argument', () => {
       },
       { index: 3, of: 4 },
     ],
-  ])('the shard argument %s is parsed in the environment %j', (text, env, shard) =>
-    expect(readShard(text, env)).toEqual(shard),
+  ])(
+    'the shard argument %s resolves to a shard index and count, using the environment %j only for `auto`',
+    (text, env, shard) => expect(readShard(text, env)).toEqual(shard),
   );
 
   test.each([

@@ -13,11 +13,14 @@ test.each([
   [0, 3, 5, 9],
   [10, 12, 40, 200],
   [1, 1, 0, 999],
-])("Fisher's test of %i of %i against %i of %i equals the exact sum", (a, m, b, n) => {
-  let combinations = 0n;
-  for (let k = a; k <= Math.min(m, a + b); k++) combinations += binomial(m, k) * binomial(n, a + b - k);
-  expect(fisherExactTest(a, m, b, n) / (Number(combinations) / Number(binomial(m + n, a + b)))).toBeCloseTo(
-    1,
-    8,
-  );
-});
+])(
+  "the p-value of Fisher's exact test for %i of %i against %i of %i equals the hypergeometric tail probability",
+  (a, m, b, n) => {
+    let combinations = 0n;
+    for (let k = a; k <= Math.min(m, a + b); k++) combinations += binomial(m, k) * binomial(n, a + b - k);
+    expect(fisherExactTest(a, m, b, n) / (Number(combinations) / Number(binomial(m + n, a + b)))).toBeCloseTo(
+      1,
+      8,
+    );
+  },
+);

@@ -37,14 +37,17 @@ test.each([
     ['TestA: no subtest matches --run'],
   ],
   ['is never started', 'no database\n', 'skipped', ['TestA: TestMain did not run it']],
-])('with exit code 0, a Go test that %s gets its true status', (_, output, status, skips) => {
-  const result = testResult('TestA', { status: 'exited', output, assertions: [] });
-  expect([result.status, result.skips.map(({ test, reason }) => `${test}: ${reason}`)]).toEqual([
-    status,
-    skips,
-  ]);
-  expect(result.findings).toHaveLength(status === 'failed' ? 1 : 0);
-});
+])(
+  'with exit code 0, a Go test counts as passed only if its output shows that it ran and passed: a test that %s',
+  (_, output, status, skips) => {
+    const result = testResult('TestA', { status: 'exited', output, assertions: [] });
+    expect([result.status, result.skips.map(({ test, reason }) => `${test}: ${reason}`)]).toEqual([
+      status,
+      skips,
+    ]);
+    expect(result.findings).toHaveLength(status === 'failed' ? 1 : 0);
+  },
+);
 
 test('each failed Go subtest is a finding with its own message', () => {
   const output =

@@ -11,8 +11,11 @@ test.each<[ExecutionFields, string, string]>([
     'isVirtual isDeterministic isTraced ordersMessages',
     'processes',
   ],
-])('the execution mode of a plan with %j has exactly the properties "%s"', (plan, properties, cost) => {
-  const execution = executionOf(plan);
-  const trueFlags = Object.entries(execution).flatMap(([name, value]) => (value === true ? [name] : []));
-  expect([trueFlags.join(' '), execution.cost]).toEqual([properties, cost]);
-});
+])(
+  'a plan\'s host settings determine whether its run is deterministic, traced and in virtual time (%j: "%s")',
+  (plan, properties, cost) => {
+    const execution = executionOf(plan);
+    const trueFlags = Object.entries(execution).flatMap(([name, value]) => (value === true ? [name] : []));
+    expect([trueFlags.join(' '), execution.cost]).toEqual([properties, cost]);
+  },
+);

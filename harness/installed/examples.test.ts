@@ -272,7 +272,7 @@ describe('in the installed package', { tags: ['deep'] }, () => {
     [[], 'revisions rise'],
     [['forgets'], 'a revision went back'],
   ])(
-    'the documented whole-history check, against a system with the bugs %j, reports: %s',
+    'the documented whole-history check detects whether revisions decrease (bugs: %j; summary: %s)',
     async (bugs, summary) => {
       write(
         'checked.js',

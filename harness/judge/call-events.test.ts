@@ -80,7 +80,7 @@ describe.each<[string, (events: Events) => string]>([
     [2, 'valid'],
     [1, 'invalid'],
   ])(
-    'a history of call and return events whose final read returns %d gets the verdict %s',
+    'a history given as call and return events is checked for linearizability (a final read of %d is %s)',
     async (read, verdict) => {
       expect((await checkText(format(eventsWithRead(read)))).split(':')[0]).toBe(verdict);
     },
@@ -166,11 +166,14 @@ describe('a read of nil after a write', () => {
         ...lost.map(([type, f, value]) => ({ process: 0, type, f, value: value === 'nil' ? null : 1 })),
       ),
     ],
-  ])('a nil read after a write gets no hint in %s', async (_, history) => {
-    const output = await checkText(history);
-    expect(output).toMatch(/^invalid/);
-    expect(output).not.toContain('--nil-reads');
-  });
+  ])(
+    'a nil read after a write is invalid, and --nil-reads is not suggested, if the input is %s',
+    async (_, history) => {
+      const output = await checkText(history);
+      expect(output).toMatch(/^invalid/);
+      expect(output).not.toContain('--nil-reads');
+    },
+  );
 });
 
 test("a read of an unwritten value gets the hint --init, except in Faultline's own history", async () => {

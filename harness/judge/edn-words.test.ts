@@ -25,9 +25,12 @@ test.each<[string, string, Json, Json]>([
   ],
   ['multi-register', 'read', ['x', 'y'], ['x', 'y']],
   ['register', 'write', { '#set': [1] }, { '#set': [1] }],
-])('for the model %s, the EDN value of a %s, %j, is converted to %j', (name, f, value, expected) => {
-  const op = { index: 0, time: 0, process: 0, type: 'ok' as const, f };
-  const words = conversionFor(name) ?? ((same: Op): Op => same);
-  expect(words({ ...op, value })).toEqual({ ...op, value: expected });
-  expect(words(op)).toEqual(op);
-});
+])(
+  "EDN tags are removed from an operation's structure, but not from stored data (model %s, %s: %j becomes %j)",
+  (name, f, value, expected) => {
+    const op = { index: 0, time: 0, process: 0, type: 'ok' as const, f };
+    const words = conversionFor(name) ?? ((same: Op): Op => same);
+    expect(words({ ...op, value })).toEqual({ ...op, value: expected });
+    expect(words(op)).toEqual(op);
+  },
+);

@@ -78,9 +78,14 @@ test.each<[string, CheckerName, readonly Step[], readonly string[]]>([
     [...LOST_ELEMENT_STEPS, ['add', 'b', 3], ['read', 'b', [3, 3]]],
     ['lost element', 'duplicate element'],
   ],
-])('%s has one finding for each kind of anomaly', async (_, check, steps, kinds) => {
-  expect((await findingsIn(check, steps)).map(signatureOf)).toEqual(kinds.map((kind) => `${check}: ${kind}`));
-});
+])(
+  'checking a history gives one finding for each kind of anomaly in it: %s',
+  async (_, check, steps, kinds) => {
+    expect((await findingsIn(check, steps)).map(signatureOf)).toEqual(
+      kinds.map((kind) => `${check}: ${kind}`),
+    );
+  },
+);
 
 test.each<[string, CheckerName, readonly Step[], readonly boolean[]]>([
   ['linearizable: not linearizable on key …', 'linearizable', STALE_READ_STEPS, [true]],

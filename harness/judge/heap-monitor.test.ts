@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { HeapMonitor } from './heap-monitor.ts';
 
-test('a history that does not fit in memory is rejected, not counting garbage', () => {
+test('the heap monitor rejects a history as too large only if heap usage is still high after garbage collection', () => {
   let [live, garbage, collected] = [0, 0, 0];
   const room = new HeapMonitor({
     limit: 100 * 2 ** 20,

@@ -154,7 +154,7 @@ describe('the model', () => {
       /refused: .*--map add=up/,
     ],
   ])(
-    'the model is inferred from the function names, or the history is rejected: %s',
+    'an imported history is checked with the model that its function names imply, and rejected if that is unclear: %s',
     async (_, format, lines, userOptions, expected) => {
       expect(await verdictOf(format, lines, userOptions)).toMatch(expected);
     },
@@ -309,7 +309,7 @@ describe('keys', () => {
       /^valid .*one object/,
     ],
   ])(
-    "an imported history's keys are detected, or the user is asked to name them: %s",
+    "an imported history's keys are taken from its values if that is unambiguous, and otherwise need an option: %s",
     async (_, format, lines, userOptions, expected) => {
       expect(await verdictOf(format, lines, userOptions)).toMatch(expected);
     },
@@ -428,7 +428,7 @@ describe('initial values, nil and results', () => {
       /^valid/,
     ],
   ])(
-    'initial values, nil and boolean results of an imported history are interpreted: %s',
+    'the verdict on an imported history accounts for initial values, nil reads and results that signal failure: %s',
     async (_, format, lines, userOptions, expected) => {
       expect(await verdictOf(format, lines, userOptions)).toMatch(expected);
     },
@@ -467,9 +467,12 @@ test.each<[string, string, readonly Line[], Partial<CheckRequest>, RegExp]>([
     { model: 'kv' },
     /^invalid/,
   ],
-])('an ambiguous history is interpreted or rejected: %s', async (_, format, lines, userOptions, expected) => {
-  expect(await verdictOf(format, lines, userOptions)).toMatch(expected);
-});
+])(
+  'an imported history gets a verdict only if its arguments fit the model and every --map name occurs in it: %s',
+  async (_, format, lines, userOptions, expected) => {
+    expect(await verdictOf(format, lines, userOptions)).toMatch(expected);
+  },
+);
 
 test.each(['k', 'lock', 'accountId', 'file-name'])(
   'the error for an unrecognized field of an imported history suggests it as the key: %s',

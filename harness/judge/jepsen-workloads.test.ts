@@ -8,7 +8,7 @@ const FINAL_READ_SUFFIX = '| :final? true';
 
 function testCases(shared: TextOptions, cases: readonly Case[]): void {
   test.each(cases.map(([name, operations, expected, options]) => ({ name, operations, expected, options })))(
-    'a Jepsen history gets the expected result: $name',
+    'a Jepsen history is checked by the rules of its workload, and the output shows no internal EDN tags: $name',
     async ({ operations, expected, options }) => {
       const text = await checkText(ednHistory(...operations), { ...shared, ...options });
       expect(text).toMatch(expected);
@@ -275,6 +275,9 @@ test.each<[TextOptions, RegExp]>([
   [{ model: 'set', key: 'shard' }, /no op has a field named shard/],
   [{ model: 'set', map: 'fail=x' }, /--map fail=… has no effect/],
   [{ checker: 'linearizable', workload: 'broadcast' }, /use --checker everywhere/],
-])('checking a Jepsen history with the invalid options %j is rejected', async (options, expected) => {
-  expect(await checkText(ednHistory('0 add 1', '0 read nil -> [1]'), options)).toMatch(expected);
-});
+])(
+  '`check` rejects options that do not apply to the selected checker or model: %j',
+  async (options, expected) => {
+    expect(await checkText(ednHistory('0 add 1', '0 read nil -> [1]'), options)).toMatch(expected);
+  },
+);

@@ -276,9 +276,12 @@ describe('the consensus invariants', () => {
       { ...polled, invariants: { 'one-leader-a-term': true } },
       { checks: ['linearizable'] },
     ],
-  ])('with %s, the checked consensus invariants are: %s', (_, isChecked, system, rest) => {
-    expect(planOf(system, rest).checks.includes('invariants')).toBe(isChecked);
-  });
+  ])(
+    'consensus invariants are checked on request, or by default if statuses have a role, term and commit index (%s: %s)',
+    (_, isChecked, system, rest) => {
+      expect(planOf(system, rest).checks.includes('invariants')).toBe(isChecked);
+    },
+  );
 
   test('the consensus invariants warn and stay valid if the statuses have nothing to compare', async () => {
     expect(await checkInvariants(kinds, [['a1', { role: 'follower', commit: 1 }]])).toMatchObject({
@@ -369,7 +372,7 @@ describe('a declared rule', () => {
     [{ module: 'rules.mjs' }, [x('n1', 2), x('n1', 1)], 'on n1, x fell'],
     [{ module: './rules.mjs' }, [x('n1', 0)], 'has a bug: TypeError: the function returned false'],
   ])(
-    'a status invariant declared in the plan, %j, gives the expected result for the node statuses (%#)',
+    'a status invariant declared in the plan passes only if the node statuses satisfy it: %j (case %#)',
     async (rule, steps, expected) => {
       const { verdict, summary } = await checkInvariants(withRule(rule), steps);
       expect(verdict === 'valid' ? verdict : summary).toContain(expected);

@@ -85,7 +85,7 @@ describe('the outcome of a write', () => {
     ['http', '200', '503', 'info', 'info=503'],
     ['message', '', 'connection reset by peer', 'info', 'info=message'],
   ])(
-    "in a history table's column %s, after the value %s, the value %s is read as the outcome %s",
+    "a write's outcome is derived from the columns of a CSV history (column %s, where %s is success: %s means %s)",
     async (column, successValue, second, outcome, map) => {
       const history = (read: number): string =>
         csvHistory(
@@ -108,7 +108,7 @@ describe('the outcome of a write', () => {
     [{ Ok: false, Exists: true }, { Ok: false, Exists: false }, 'ok'],
     [{}, { Timeout: true }, 'info'],
   ])(
-    'after the Porcupine output %j, the output %j is read as the outcome %s',
+    "a write's outcome is derived from the output fields of a Porcupine history (where %j is success, %j means %s)",
     async (successValue, second, outcome) => {
       const history = (read: number): string =>
         porcupineHistory(
@@ -216,7 +216,7 @@ test.each<[string, string, RegExp, TextOptions?]>([
   ],
   ['a key under another name', csvHistory('f,k,value', 'write,a,1', 'read,b,'), /^valid/, { key: 'k' }],
 ])(
-  'a history table with one row per operation is interpreted or rejected: %s',
+  'a history with one row per operation gets a verdict only if its statuses and results are unambiguous: %s',
   async (_, history, expected, options) => {
     expect(await checkText(history, options)).toMatch(expected);
   },

@@ -48,9 +48,12 @@ test.each([
     "program: 'python3 client.py {ip}', operations: [get, put]",
     /^system.client.program: `\{ip\}` is not replaced/,
   ],
-])('validating the client { %s } gives the expected errors', async (client, expected) => {
-  expect(await problemsOf(`{ command: ./server, client: { ${client} } }`)).toMatch(expected);
-});
+])(
+  'plan validation accepts a client only if its settings are well-formed and apply to its type: { %s }',
+  async (client, expected) => {
+    expect(await problemsOf(`{ command: ./server, client: { ${client} } }`)).toMatch(expected);
+  },
+);
 
 test.each([
   ['postgres, options: { reads: any }', '{ name: list-append }', /^$/],
@@ -67,7 +70,7 @@ test.each([
   ['redis', '{ model: string-append }', /^$/],
   ['redis', '{ model: log }', /^workload.model: .* no `read` for an object of type `log`$/],
 ])(
-  'validating the system { name: %s } with the workload %s gives the expected errors',
+  'plan validation accepts a built-in system only if its options, nodes and workload are compatible: { name: %s }, %s',
   async (system, workload, expected) => {
     expect(await problemsOf(`{ name: ${system} }`, workload)).toMatch(expected);
   },
@@ -91,7 +94,7 @@ test.each([
   ["model: 'set', generator: () => ({ next() {}, final: () => [] })", /next\(\) of .* returned undefined/],
   ["model: 'set', generator: () => ({ next: () => ({ f: 'read' }) })", /expected \{ next\(\), final\(\) \}/],
 ])(
-  'validating a workload module for Redis with `add`, `read` and %s gives the expected errors',
+  'a workload module for Redis is accepted only with a known data type and a working generator: %s',
   async (members, expected) => {
     const file = `workload-${++moduleCount}.mjs`;
     writeFileSync(

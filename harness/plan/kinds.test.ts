@@ -75,10 +75,13 @@ test.each([
   ['target: eu-2', 'target: eu-3', /unknown target `eu-3`/],
   ['target: eu-2', 'target: n1', /no node `n1`/],
   ["http: 'GET :80/'", 'send: stat', /status.port: missing field `port`/],
-])('changing %j to %j in a plan with several kinds of node is reported as an error', (from, to, expected) => {
-  expect(PLAN_WITH_KINDS).toContain(from);
-  expect(errorsOf(PLAN_WITH_KINDS.replace(from, to))).toMatch(expected);
-});
+])(
+  'plan validation reports a wrong name or field in a plan with several kinds of node (%j changed to %j)',
+  (from, to, expected) => {
+    expect(PLAN_WITH_KINDS).toContain(from);
+    expect(errorsOf(PLAN_WITH_KINDS.replace(from, to))).toMatch(expected);
+  },
+);
 
 test('Redis Sentinels run either as processes of the nodes or as nodes of their own kind', () => {
   const rest = 'workload: { name: kv }\nnemesis: [{ fault: crash, target: sentinel }]\nseed: 1';

@@ -108,11 +108,14 @@ test.each([
     /typographic quote \(U\+201C\)/,
   ],
   ['a merge key', `${VALID_PLAN}<<: { seed: 3 }\n`, 3, 1, /^merge keys \(`<<`\) are not supported/],
-])("%s is named as the cause of a plan's syntax error", (_, text, line, column, message) => {
-  const problem = problemOf(text);
-  expect(problem).toMatchObject({ line, column });
-  expect(problem.message).toMatch(message);
-});
+])(
+  "a plan's syntax error gives the position and the cause if the file contains %s",
+  (_, text, line, column, message) => {
+    const problem = problemOf(text);
+    expect(problem).toMatchObject({ line, column });
+    expect(problem.message).toMatch(message);
+  },
+);
 
 test("typographic characters are allowed inside a plan's strings and comments", () => {
   expect(problemOf(`${VALID_PLAN}name: "a\u00a0b" # \u201cquoted\u201d\n`).message).toMatch(

@@ -69,7 +69,7 @@ test("a program's plan is saved completely, and can be run again from its folder
   expect(reloaded).toEqual({ plan });
 });
 
-test('a built-in program keeps its `user` in the run folder', async () => {
+test("a built-in system's `user` setting is preserved when the plan is serialized and loaded again", async () => {
   const result = await resolveText('system: { name: redis, user: nobody }\nworkload: { name: kv }\nseed: 1');
   if ('problems' in result) throw new Error(JSON.stringify(result.problems));
   expect(result.plan.system.user).toBe('nobody');

@@ -409,7 +409,7 @@ test.each<[string, number, number, number]>([
   [', duplicate: 0.5', 0, 0.5, 0],
   [', reorder: 10%, loss: 20%', 0.2, 0, 0.1],
 ])(
-  'a packet fault with the fields "%s" gets the expected probabilities',
+  'a packet fault defaults to a loss probability of 0.05 only if the plan gives it no probability (fields: "%s")',
   (fields, loss, duplicate, reorder) => {
     const all = {
       ...catalogue,

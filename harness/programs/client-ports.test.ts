@@ -28,7 +28,7 @@ test("with an SQL client and no built-in system, the configured port replaces th
 });
 
 test.each(Object.keys(systems))(
-  'the built-in system %s declares its client port if it is a program',
+  'every built-in system that runs an external program declares a client port: %s',
   async (name) => {
     const { system } = await systems[name]!();
     expect(isProgram(system) && system.attach?.ports?.[0] === undefined).toBe(false);

@@ -47,9 +47,12 @@ test.each<[string, StatusFields, object]>([
   ['x 0\nis_leader 1\n', { match: '^is_leader 1$' }, leaderStatus],
   ['is_leader 0\n', { match: '^is_leader 1$' }, followerStatus(null)],
   ['anything', {}, { role: 'up', leader: null }],
-])('the status response %j is parsed with the fields %j', (answer, fields, expected) => {
-  expect(parseStatus(answer, fields, statusContext)).toEqual(expected);
-});
+])(
+  "a node's role and leader are extracted from its status response %j by the field mapping %j",
+  (answer, fields, expected) => {
+    expect(parseStatus(answer, fields, statusContext)).toEqual(expected);
+  },
+);
 
 test.each<[string, StatusFields, string]>([
   ['role: leader', { role: 'role' }, 'is not JSON'],

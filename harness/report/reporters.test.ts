@@ -138,7 +138,7 @@ const allRuns = [
   allowedUnknownRun,
 ];
 
-test('in CI reports, only expected verdicts pass; skipped runs and allowed unknowns do not fail', () => {
+test("CI reports fail a run whose verdict is missing or differs from the plan's `expect`, unless it is skipped or an allowed unknown", () => {
   expect(allRuns.map(runStatusOf)).toEqual([
     'met',
     'violated',

@@ -13,7 +13,7 @@ const SERVER_PATH = fileURLToPath(new URL('fixtures/elector.py', import.meta.url
 const { available } = await lockstepAvailability();
 
 test.skipIf(!available)(
-  'a program that logs two leaders in one term gets that finding, and none for a restart or an incomplete line',
+  "two leaders of one term in a program's log are a violation, but a restart or an incomplete log line is not",
   { tags: ['deep'] },
   async () => {
     const cwd = mkdtempSync(join(tmpdir(), 'faultline-printed-'));

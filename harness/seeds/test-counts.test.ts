@@ -23,9 +23,12 @@ test.each<[string, string, number, number]>([
   ['GoogleTest', '[  PASSED  ] 0 tests.\n[  SKIPPED ] 1 test, listed below:', 0, 1],
   ['CTest', '1/2 Test #1: a ....***Skipped   0.00 sec\n2/2 Test #2: b ....   Passed    0.00 sec', 1, 1],
   ['Maven', '[WARNING] Tests run: 2, Failures: 0, Errors: 0, Skipped: 2', 0, 2],
-])('the output of %s gives the numbers of passed and skipped tests', (_, output, passed, skipped) => {
-  expect(parseTestCounts(output.split('\n'))).toEqual({ passed, skipped });
-});
+])(
+  'the numbers of passed and skipped tests are parsed from the output of %s',
+  (_, output, passed, skipped) => {
+    expect(parseTestCounts(output.split('\n'))).toEqual({ passed, skipped });
+  },
+);
 
 test('the output of a program that is not a test runner gives no counts', () => {
   expect(parseTestCounts(['OK', '3 skipped records', '...', 'PASS'])).toBeUndefined();

@@ -38,7 +38,7 @@ test.each([
   ['linearizable', 'duplicate append', 'lost write', false],
   ['watch', 'missed event', 'wrong order', false],
 ])(
-  'in real time, a %s finding of the kind "%s" is reproduced by one of the kind "%s": %s',
+  'in real time, a finding counts as reproduced by another kind of anomaly only if the kinds are related (%s: "%s", "%s": %s)',
   (checker, kind, foundKind, expected) => {
     expect(matchingFinding(runWithAnomalies(checker, foundKind), { checker, kind }) !== undefined).toBe(
       expected,

@@ -52,7 +52,7 @@ test.each(
 });
 
 test.each(['-- T2', '-- T2 → (1)', '-- → (1)'])(
-  'the comment %s on a line without a statement is reported as an error',
+  'an SQL script is rejected with the line number if the annotation %s is on a line without a statement',
   (comment) => {
     expect(() => parseScript(`select 1; -- T1\n${comment}\nselect 2;`)).toThrow(/^line 2: /);
   },

@@ -8,8 +8,9 @@ test.each<readonly [string, Scroll, number, number, number]>([
   ['a short list', FOLLOW_END, 3, 10, 0],
   ['a fixed position', scrollAt(20), 100, 10, 20],
   ['a position beyond the end', scrollAt(99), 100, 10, 90],
-])('the top row of a scrolled list is computed for %s', (_, scroll, length, height, top) =>
-  expect(firstVisibleIndex(scroll, length, height)).toBe(top),
+])(
+  "a list's first visible row is its scroll position, clamped to the last page: %s",
+  (_, scroll, length, height, top) => expect(firstVisibleIndex(scroll, length, height)).toBe(top),
 );
 
 test.each<readonly [string, Scroll, Scroll | undefined]>([
@@ -23,8 +24,9 @@ test.each<readonly [string, Scroll, Scroll | undefined]>([
   ['end', scrollAt(3), FOLLOW_END],
   ['down', FOLLOW_END, FOLLOW_END],
   ['x', FOLLOW_END, undefined],
-])('the key %s scrolls correctly from the position %o', (key, from, to) =>
-  expect(applyScrollKey(from, key, 100, 10)).toEqual(to),
+])(
+  'navigation keys scroll a list within its bounds, and other keys are ignored (%s from the position %o)',
+  (key, from, to) => expect(applyScrollKey(from, key, 100, 10)).toEqual(to),
 );
 
 test('a list that is shorter than its pane does not scroll', () => {

@@ -35,9 +35,12 @@ test.each([
   ['base/#/#', 'base/5/PG_VERSION', false],
   ['./a+b.?', 'a+b.c', true],
   ['.', 'a', false],
-])('the file pattern %s matches %s: %s', (pattern, path, expected) => {
-  expect(filePattern(pattern)(path)).toBe(expected);
-});
+])(
+  "a fault trigger's file pattern must match whole trailing components of a path (%s against %s: %s)",
+  (pattern, path, expected) => {
+    expect(filePattern(pattern)(path)).toBe(expected);
+  },
+);
 
 test('a fault trigger fires once, at the nth matching file operation', () => {
   const operations = ['sync a.wal', 'write a.wal', 'sync db', 'sync b.wal', 'sync b.wal'];

@@ -4,32 +4,37 @@ import { Chunkserver } from './chunkserver/chunkserver.ts';
 import { parseMessage } from './messages.ts';
 import { beginOperation, runOperation, runUntilComplete, startedCluster } from './testing/drive.ts';
 
-test.each(['strong', 'relaxed'])('%s: a file can be created, written, appended to and read', (mode) => {
-  const cluster = startedCluster({ options: { mode } });
-  expect(runOperation(cluster, 'create', '/a')).toEqual({ type: 'ok', node: 'n1' });
-  expect(runOperation(cluster, 'create', '/a')).toEqual({ type: 'fail', error: 'exists', node: 'n1' });
-  expect(runOperation(cluster, 'read', '/a', { offset: 0, length: 10 })).toMatchObject({
-    type: 'ok',
-    value: '',
-  });
-  expect(runOperation(cluster, 'write', '/a', { offset: 3, data: 'bytes' })).toMatchObject({ type: 'ok' });
-  expect(runOperation(cluster, 'read', '/a', { offset: 0, length: 6 })).toMatchObject({ value: '\0\0\0byt' });
-  expect(runOperation(cluster, 'read', '/a', { offset: 4, length: 100 })).toMatchObject({ value: 'ytes' });
-  expect(runOperation(cluster, 'stat', '/a')).toMatchObject({ value: { length: 8 } });
-  expect(runOperation(cluster, 'append', '/log', { data: 'one', create: true })).toMatchObject({
-    type: 'ok',
-    value: 12,
-  });
-  expect(runOperation(cluster, 'append', '/log', { data: 'two' })).toMatchObject({ type: 'ok', value: 27 });
-  expect(runOperation(cluster, 'records', '/log', {})).toMatchObject({
-    value: [
-      [12, 'one'],
-      [27, 'two'],
-    ],
-  });
-  expect(runOperation(cluster, 'list')).toEqual({ type: 'ok', value: ['/a', '/log'], node: 'n1' });
-  expect(runOperation(cluster, 'stat', '/none')).toMatchObject({ type: 'ok', value: null });
-});
+test.each(['strong', 'relaxed'])(
+  'in %s mode, a GFS file can be created, written, appended to and read',
+  (mode) => {
+    const cluster = startedCluster({ options: { mode } });
+    expect(runOperation(cluster, 'create', '/a')).toEqual({ type: 'ok', node: 'n1' });
+    expect(runOperation(cluster, 'create', '/a')).toEqual({ type: 'fail', error: 'exists', node: 'n1' });
+    expect(runOperation(cluster, 'read', '/a', { offset: 0, length: 10 })).toMatchObject({
+      type: 'ok',
+      value: '',
+    });
+    expect(runOperation(cluster, 'write', '/a', { offset: 3, data: 'bytes' })).toMatchObject({ type: 'ok' });
+    expect(runOperation(cluster, 'read', '/a', { offset: 0, length: 6 })).toMatchObject({
+      value: '\0\0\0byt',
+    });
+    expect(runOperation(cluster, 'read', '/a', { offset: 4, length: 100 })).toMatchObject({ value: 'ytes' });
+    expect(runOperation(cluster, 'stat', '/a')).toMatchObject({ value: { length: 8 } });
+    expect(runOperation(cluster, 'append', '/log', { data: 'one', create: true })).toMatchObject({
+      type: 'ok',
+      value: 12,
+    });
+    expect(runOperation(cluster, 'append', '/log', { data: 'two' })).toMatchObject({ type: 'ok', value: 27 });
+    expect(runOperation(cluster, 'records', '/log', {})).toMatchObject({
+      value: [
+        [12, 'one'],
+        [27, 'two'],
+      ],
+    });
+    expect(runOperation(cluster, 'list')).toEqual({ type: 'ok', value: ['/a', '/log'], node: 'n1' });
+    expect(runOperation(cluster, 'stat', '/none')).toMatchObject({ type: 'ok', value: null });
+  },
+);
 
 test('reads and writes across a chunk boundary are split and joined', () => {
   const cluster = startedCluster({ options: { chunkSize: 128 } });

@@ -59,6 +59,9 @@ test.each<[string, boolean, ObservedOperation[]]>([
     false,
     [op('put', '1', 0, 1, 'ok'), op('delete', null, 2, 3, 'ok'), op('get', null, 4, 5, 'ok', '1')],
   ],
-])('the reference checker gives the expected result for %s (linearizable: %s)', (_, verdict, history) => {
-  expect(isLinearizable(history)).toBe(verdict);
-});
+])(
+  'the reference checker accepts a key-value history exactly when it is linearizable (%s: %s)',
+  (_, verdict, history) => {
+    expect(isLinearizable(history)).toBe(verdict);
+  },
+);

@@ -57,10 +57,14 @@ test.each(Object.keys(bugs))(
   },
 );
 
-test('the bank total changes if readers see half of a transfer', { tags: ['deep'] }, async () => {
-  const plan = planOf('txn-kv-bank', 'seed=1', 'system.bugs=[snapshot-moves]', 'workload.rate=200/s');
-  const { checks } = await simulate(plan);
-  const { verdict, summary } = checks.find(({ checker }) => checker === 'bank')!;
-  expect(verdict).toBe('invalid');
-  expect(summary).toMatch(/^the total changed: 0 \(op \d+\), then -?\d+ \(op \d+\)/);
-});
+test(
+  'the bank check reports a changed total if a seeded bug lets readers see half of a transfer',
+  { tags: ['deep'] },
+  async () => {
+    const plan = planOf('txn-kv-bank', 'seed=1', 'system.bugs=[snapshot-moves]', 'workload.rate=200/s');
+    const { checks } = await simulate(plan);
+    const { verdict, summary } = checks.find(({ checker }) => checker === 'bank')!;
+    expect(verdict).toBe('invalid');
+    expect(summary).toMatch(/^the total changed: 0 \(op \d+\), then -?\d+ \(op \d+\)/);
+  },
+);

@@ -307,9 +307,12 @@ const cases: readonly [name: string, model: Model, history: string, verdict: str
   ],
 ];
 
-test.each(cases)('the file system model gives the expected verdict: %s', async (_, model, text, verdict) => {
-  expect(await verdictOf(model, ops(text)), text).toBe(verdict);
-});
+test.each(cases)(
+  'the file system models accept a history only if each operation appears to take effect atomically: %s',
+  async (_, model, text, verdict) => {
+    expect(await verdictOf(model, ops(text)), text).toBe(verdict);
+  },
+);
 
 test('operations on records and namespaces have readable descriptions', () => {
   const input = { f: 'records', key: 'k1' };

@@ -54,9 +54,12 @@ describe('a linearization', () => {
     ['with one of unknown outcome that changes nothing', CAS_TIMELINE, [0, 1, 3, 2], undefined],
     ['with an illegal cas', CAS_TIMELINE, [0, 2, 1], { operation: 2, kind: 'illegal' }],
     ['with a cas that should have succeeded', CAS_TIMELINE, [1, 0, 2], { operation: 0, kind: 'tooLate' }],
-  ])('the fast witness verifier accepts or rejects a linearization %s', (_, drawing, order, fault) => {
-    expect(verifyOrder(drawing, order)).toEqual(fault);
-  });
+  ])(
+    'the fast witness verifier accepts only a complete, legal order that respects real time: an order %s',
+    (_, drawing, order, fault) => {
+      expect(verifyOrder(drawing, order)).toEqual(fault);
+    },
+  );
 
   test('the witness verifier rejects an order in which a cas reports a mismatch although it should have succeeded', () => {
     const drawing = `write 1             |------|

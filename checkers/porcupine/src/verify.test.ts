@@ -22,11 +22,14 @@ describe('a linearization', () => {
       'operation 9 occurs twice or is not in the history',
     ],
     ['that violates real-time order', [1, 0, 2], 'operation 1 was called after a later one returned'],
-  ])('the witness verifier accepts or rejects a linearization %s', (_, order, problem) => {
-    const model = register() as Model;
-    const found = verifyWitness(model, timeline(REGISTER_TIMELINE), order);
-    expect(found).toBe(problem);
-  });
+  ])(
+    'the witness verifier accepts only a complete, legal order that respects real time: an order %s',
+    (_, order, problem) => {
+      const model = register() as Model;
+      const found = verifyWitness(model, timeline(REGISTER_TIMELINE), order);
+      expect(found).toBe(problem);
+    },
+  );
 
   test('an empty history has an empty linearization', () => {
     expect(verifyWitness(register() as Model, [], [])).toBeUndefined();

@@ -67,7 +67,7 @@ test.each([
   ['invariants', 'valid', ['linearizable'], 'unknown', false],
   ['transactions', 'valid', [], 'valid', false],
 ] as const)(
-  'when a time or memory limit ends `check`, a %s result of %s with the checks %j unfinished gives the verdict %s',
+  '`check` gives unknown at its time limit unless it found a violation or finished (%s: %s; unfinished: %j; verdict: %s)',
   (checker, verdict, pending, expected, isOmitted) => {
     const checks = [{ checker, verdict, summary: '', details: null }];
     const judgeResult = { ops: 1, checks, torn: undefined, format: 'jsonl', changes: [] } as const;

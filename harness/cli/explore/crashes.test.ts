@@ -35,7 +35,7 @@ describe.skipIf(!available)('exploring a program that crashes', { tags: ['deep']
     ['io-uring', 'lockstep', 2, []],
     ['handled, slow', 'lockstep', 0, []],
   ])(
-    'exploring a program with the failure %s on %s exits with %i and has the findings %j',
+    "a program's crash or proven stall is a finding, but a handled error is not (%s on host %s: exit code %i, findings %j)",
     async (failures, host, exit, signatures) => {
       const { stdout, exitCode } = await faultline('run', ...argsWithFailures(failures, host), '--json');
       const { findings } = (JSON.parse(stdout) as { verdict: RunVerdict }).verdict;

@@ -160,7 +160,7 @@ test('explore exits with 2 and gives the reason if all seeds are unknown', { tag
 });
 
 test(
-  "explore's reason for seeds with an unknown verdict keeps the numbers from its example run",
+  "explore's reason for an unknown verdict shows the required number of operations and an example seed",
   { tags: ['deep'] },
   async () => {
     const run = await faultline('explore', plan(), '--seeds', '1', '--set', 'require.okOps=1000000');

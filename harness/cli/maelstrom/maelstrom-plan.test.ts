@@ -46,9 +46,12 @@ test.each([
   // Neither level implies the other, so both are passed on and plan validation rejects them.
   ['serializable session-causal', 'serializable session-causal'],
   ['repeatable-read', 'repeatable-read'],
-])('the consistency models "%s" are translated to an isolation level', (consistencyModels, isolation) => {
-  expect(planOf({ ...defaultOptions, consistencyModels }, [])).toMatchObject({ isolation });
-});
+])(
+  'Maelstrom\'s consistency models become the plan\'s isolation level, omitting those that another implies: "%s"',
+  (consistencyModels, isolation) => {
+    expect(planOf({ ...defaultOptions, consistencyModels }, [])).toMatchObject({ isolation });
+  },
+);
 
 test('the plan for every Gossip Glomers challenge is valid', async () => {
   const catalogue = await loadCatalogue();
@@ -94,11 +97,14 @@ test('--max-txn-length and --max-writes-per-key limit the generated transactions
 test.each([
   [undefined, '5000ms'],
   [12, '12000ms'],
-])('a nemesis interval of %s sets the length of faults in a run of 20 s', (nemesisInterval, length) => {
-  const { nemesisInterval: _, ...options } = { ...defaultOptions, nemesis: 'partition' };
-  const plan = planOf({ ...options, ...(nemesisInterval && { nemesisInterval }) }, []);
-  expect(plan).toMatchObject({ nemesis: [{ after: length, for: length }] });
-});
+])(
+  "Maelstrom's nemesis interval (%s) becomes the fault duration, which defaults to 5 s in a run of 20 s",
+  (nemesisInterval, length) => {
+    const { nemesisInterval: _, ...options } = { ...defaultOptions, nemesis: 'partition' };
+    const plan = planOf({ ...options, ...(nemesisInterval && { nemesisInterval }) }, []);
+    expect(plan).toMatchObject({ nemesis: [{ after: length, for: length }] });
+  },
+);
 
 test("--availability becomes the plan's required fraction of successful requests", () => {
   expect(planOf({ ...defaultOptions, availability: 1 }, [])).toMatchObject({ require: { availability: 1 } });

@@ -130,7 +130,7 @@ describe('a node that speaks the protocol', () => {
   });
 
   test(
-    'a node that does not retry lost messages is invalid, and its log output does no harm',
+    'a run whose nodes do not resend lost messages is invalid, and their non-JSON output causes only a warning',
     { tags: ['deep'] },
     async () => {
       const run = await startCli('run', 'plan.yaml', '--verbose');

@@ -119,11 +119,14 @@ test.each([
   ['serve --rate 5', '--rate has no effect'],
   ['test --bin node --port 80', '--port applies only'],
   ['test', "required option '--bin <path>'"],
-])('`faultline maelstrom %s` is rejected', async (words, message) => {
-  const { stderr, exitCode } = await faultlineIn(tmpdir(), 'maelstrom', ...words.split(' '));
-  expect(stderr).toContain(message);
-  expect(exitCode).toBe(254);
-});
+])(
+  '`faultline maelstrom %s` exits with 254 and names the missing or inapplicable option',
+  async (words, message) => {
+    const { stderr, exitCode } = await faultlineIn(tmpdir(), 'maelstrom', ...words.split(' '));
+    expect(stderr).toContain(message);
+    expect(exitCode).toBe(254);
+  },
+);
 
 test('faultline serve reports a port that is already in use', async () => {
   const occupyingServer = resultsServer(tmpdir()).listen(0, '127.0.0.1');

@@ -34,7 +34,7 @@ test.each([
   ['labrpc', 'fault: packet, reorder: 5%', 'delay a request by more than 27 ms'],
   ['maelstrom', 'fault: crash', 'crash a server'],
 ])(
-  "for the protocol %s with %s, shrink notes faults that the course lab's own tests never inject: %s",
+  "shrink adds a note only for a fault that the course lab's own tests never inject (protocol %s, %s; note: %s)",
   async (protocol, fault, note) => {
     const { plan } = await loadPlanWith(protocol, fault);
     expect(nonCourseFaultLines(plan, true)).toEqual(

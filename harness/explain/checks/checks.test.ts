@@ -84,7 +84,7 @@ test.each<[CheckerName, string, string, RegExp]>([
   ['durability', APPEND_TRANSACTION, `${readTransaction('[]')}; ${readTransaction('[1]')}`, /^valid$/],
   ['durability', '0 txn [["append","x",1]]; 0 info', readTransaction('[]'), /^valid$/],
 ])(
-  'the explanation of the check %s names the anomaly for the operations "%s" and "%s"',
+  'the check %s explains an anomaly across a crash only if there is one (before: "%s"; after: "%s")',
   async (name, before, after, expected) => {
     expect(await judgeAroundCrash(name, before, after)).toMatch(expected);
   },

@@ -120,12 +120,15 @@ test.each([
     { verdict: 'valid', omitted: { part: 'startup' } },
   ],
   ['n2 failed to start: killed by SIGSEGV', { kind: 'crashed' }],
-])('a seed whose startup faults cause the error "%s" has the outcome %j', async (error, expected) => {
-  const run = withOmissions(
-    async ({ startup }) =>
-      startup ? { kind: 'crashed', error } : ({ kind: 'judged', verdict: 'valid' } as SeedOutcome),
-    () => undefined,
-  );
-  const plan = plans.find(({ startup }) => startup !== undefined)!;
-  expect(await run(plan, new AbortController().signal)).toMatchObject(expected);
-});
+])(
+  'explore reruns a seed without startup faults if a node exits at startup, but not if it segfaults ("%s" gives %j)',
+  async (error, expected) => {
+    const run = withOmissions(
+      async ({ startup }) =>
+        startup ? { kind: 'crashed', error } : ({ kind: 'judged', verdict: 'valid' } as SeedOutcome),
+      () => undefined,
+    );
+    const plan = plans.find(({ startup }) => startup !== undefined)!;
+    expect(await run(plan, new AbortController().signal)).toMatchObject(expected);
+  },
+);

@@ -332,7 +332,7 @@ describe('step limits', () => {
     expect(plans.map(({ maxSteps }) => maxSteps)).toEqual([500_000, ...Array<number>(5).fill(200_000)]);
   });
 
-  test('if the step limit ends the first seed early, the next limit is four times its steps, not four times its rate', () => {
+  test('if the first seed ends early at its limit on scheduler steps, explore gives the next seed four times as many', () => {
     const plans = searchedPlans('', 2, () => ({ virtual: 1000, observed: { steps: 500_000 } }));
     expect(plans.map(({ maxSteps }) => maxSteps)).toEqual([500_000, 2_000_000]);
   });

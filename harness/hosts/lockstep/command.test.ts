@@ -145,7 +145,7 @@ describe.runIf(available)('a command in lockstep', () => {
     ],
     ['1 while 1', { kind: 'unsupported', reason: expect.stringContaining('(perl, thread 100) spins') }],
   ] as const)(
-    'the traced program `%s` is ended with the reason why it cannot continue',
+    'the tracer reports why a program cannot finish, such as a deadlock, a timeout or a signal: `%s`',
     { tags: ['deep'] },
     async ([script, end]) => {
       expect((await run(['perl', '-e', script], { timeout: 60_000, spinLimit: 0.3 })).end).toEqual(end);

@@ -407,7 +407,7 @@ describe('nodes that exit unexpectedly', { tags: ['deep'] }, () => {
     expect(await sendRequest('n2', ['echo', 'unharmed'])).toEqual(replyWith('unharmed'));
   });
 
-  test('a node receives an error if its data folder is deleted', async () => {
+  test('a node whose data folder is deleted halts with ENOENT at its next write', async () => {
     await startHost();
     await host.crash('n1');
     rmSync(join(directory, 'n1', 'data'), { recursive: true });

@@ -24,9 +24,12 @@ test.each([
   ['db version v4.2.6', '4.2.6'],
   ['version 30GB 4.18 linux amd64', '4.18'],
   ['usage: server [options]', undefined],
-])('the version is parsed from the output %j', (output, version) => {
-  expect(parseVersion(output)).toBe(version);
-});
+])(
+  "a program's version number is extracted from its version output, if that has one: %j",
+  (output, version) => {
+    expect(parseVersion(output)).toBe(version);
+  },
+);
 
 test('versions are compared numerically, and an unknown version counts as the newest', () => {
   const versions = ['9.5.4', '9.6', '10.1', '18beta1', undefined];

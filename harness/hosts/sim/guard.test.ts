@@ -107,7 +107,7 @@ test("using a simulated node's `env` outside of a handler ends the run with an e
   expect(() => leakedEnv!.random('x')).toThrow(/outside of a handler/);
 });
 
-test('a node that throws exits like a process, without local paths in its reason', () => {
+test("a simulated node that throws is reported as exited, with only the error's name and message as the reason", () => {
   const ends: string[] = [];
   const host = new SimHost({
     system: systemCalling(() => {

@@ -87,7 +87,7 @@ test.each<[string, string | null, string, Completion]>([
   ['generate', 'text', 'id-1', okCompletion('id-1')],
   ['pop', 'json', '[5]', okCompletion([5])],
 ])(
-  'the response to %s with `ok: { 200: %s }` and the body %j is mapped to a completion',
+  'the HTTP client derives the result of %s from the configured part of the response (`ok: { 200: %s }`, body %j)',
   async (name, part, body, expected) => {
     const [f = '', object] = name.split(' ');
     const invocation = { f, value: [1, 2], ...(object && { object }) };
@@ -103,11 +103,14 @@ test.each<[string, number, string, Completion]>([
   ['put', 503, 'not the\nleader', failCompletion('status 503: not the leader')],
   ['put', 500, '<html>', infoCompletion('status 500')],
   ['get', 500, '', failCompletion('status 500')],
-])('the response to %s with status %i is mapped to fail or info', async (f, status, body, expected) => {
-  expect(
-    (await invokeWithResponse({ f }, { do: 'POST /', ok: 200, mismatch: 409 }, status, body)).completion,
-  ).toEqual(expected);
-});
+])(
+  'an HTTP error has the outcome fail, unless it answers a write that may have taken effect (%s, status %i)',
+  async (f, status, body, expected) => {
+    expect(
+      (await invokeWithResponse({ f }, { do: 'POST /', ok: 200, mismatch: 409 }, status, body)).completion,
+    ).toEqual(expected);
+  },
+);
 
 test('a response of more than 16 MB is an error', async () => {
   const { completion } = await invokeWithResponse(

@@ -62,9 +62,12 @@ test.each<[string, string, Partial<Completion>]>([
     { error: 'lost' },
   ],
   ['put', clientModuleWith("invoke: async () => ({ type: 'ok' })"), { type: 'ok' }],
-])('the result of %s in the module `%s` becomes the completion', async (f, source, expected) => {
-  expect(await performOperation(source, { f })).toMatchObject(expected);
-});
+])(
+  "what a client module returns or throws determines the operation's outcome and value (%s in `%s`)",
+  async (f, source, expected) => {
+    expect(await performOperation(source, { f })).toMatchObject(expected);
+  },
+);
 
 test.each([
   ['put', "\nthrow new Error('no config')", /mine\.mjs .*no config/],
@@ -98,7 +101,7 @@ test.each([
     /contains a bigint/,
   ],
 ])(
-  'the result of %s in the module `%s` is reported as an error in the module',
+  'a programming error in a client module raises a SetupError that describes it (%s in `%s`)',
   async (f, source, message) => {
     await expect(performOperation(source, { f })).rejects.toMatchObject({
       name: 'SetupError',

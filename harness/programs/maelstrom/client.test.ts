@@ -46,9 +46,12 @@ test.each<[Invocation, MessageBody, Json]>([
   ],
   [{ f: 'poll' }, { msgs: null }, {}],
   [{ f: 'poll' }, { msgs: { 1: null } }, { k1: [] }],
-])('the Maelstrom operation %j accepts the reply %j', (invocation, response, value) => {
-  expect(connect(() => response)(invocation)).toEqual({ type: 'ok', value, node: 'n0' });
-});
+])(
+  'the Maelstrom client reads null in a reply as an empty collection or offset 0 (operation %j, reply %j)',
+  (invocation, response, value) => {
+    expect(connect(() => response)(invocation)).toEqual({ type: 'ok', value, node: 'n0' });
+  },
+);
 
 test.each<[Invocation, MessageBody]>([
   [{ f: 'read-messages' }, {}],
@@ -58,11 +61,14 @@ test.each<[Invocation, MessageBody]>([
   [{ f: 'assign', value: ['k1'] }, { offsets: [0] }],
   [{ f: 'poll' }, { msgs: { 1: [5] } }],
   [{ f: 'txn', value: [['r', 1, null]] }, { txn: null }],
-])('the Maelstrom operation %j rejects the reply %j', (invocation, response) => {
-  const { error } = connect(() => response)(invocation);
-  expect(error).toMatch(/^wrong answer/);
-  expect(error).not.toContain('#int');
-});
+])(
+  'the Maelstrom client reports a reply with a missing or mistyped field as a wrong answer (operation %j, reply %j)',
+  (invocation, response) => {
+    const { error } = connect(() => response)(invocation);
+    expect(error).toMatch(/^wrong answer/);
+    expect(error).not.toContain('#int');
+  },
+);
 
 /** A correct node: it uses nanosecond timestamps as offsets, and returns one message per poll. `loses` drops one message. */
 function runKafka(loses: number | undefined): {

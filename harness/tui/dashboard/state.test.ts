@@ -106,13 +106,16 @@ test.each([
   ['mute', ['n1>n2', 'n1>n3', 'n2>n1']],
   ['isolated', ['n1>n2', 'n1>n3', 'n2>n1', 'n3>n1']],
   ['whole', ['n2>n3', 'clients>n1']],
-])('a node\'s connectivity is "%s" with the cuts %j', (reach, cuts) => {
-  const links = cuts.map((cut) => {
-    const [from = '', to = ''] = cut.split('>');
-    return { link: { from, to }, cut: 'stall' as const };
-  });
-  expect(connectivityOf('n1', ['n1', 'n2', 'n3'], links)).toBe(reach);
-});
+])(
+  'the dashboard classifies a node\'s connectivity by its cut links to and from its peers ("%s" for the cuts %j)',
+  (reach, cuts) => {
+    const links = cuts.map((cut) => {
+      const [from = '', to = ''] = cut.split('>');
+      return { link: { from, to }, cut: 'stall' as const };
+    });
+    expect(connectivityOf('n1', ['n1', 'n2', 'n3'], links)).toBe(reach);
+  },
+);
 
 test('the dashboard does not show a node with a slow link as isolated', () => {
   const shape = { delay: 5, jitter: 0 };

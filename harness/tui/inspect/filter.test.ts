@@ -60,7 +60,7 @@ test.each([
   ['fault=any', [1, 4, 5]],
   ['fault=none', [0, 2, 3]],
   ['fault!=any type=invoke', [0, 2]],
-])('the filter "%s" selects the expected ops', (text, expected) => {
+])('an inspector filter selects exactly the ops that satisfy all of its terms: "%s"', (text, expected) => {
   expect(matchingIndexes(text)).toEqual(expected);
 });
 

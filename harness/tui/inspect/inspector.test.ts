@@ -163,7 +163,7 @@ test('the inspector checks and steps through a compressed history that another t
 });
 
 test(
-  'the command to reproduce the run goes to the clipboard, and onto the screen',
+  "the inspector key `y` copies the run's replay command to the clipboard and displays it",
   { tags: ['deep'] },
   async () => {
     const terminal = startInspector([EARLIER_RUN]);
@@ -175,7 +175,7 @@ test(
   },
 );
 
-test('the inspector follows the size of the terminal, small and large', { tags: ['deep'] }, async () => {
+test('the inspector redraws to fit when the terminal shrinks or grows', { tags: ['deep'] }, async () => {
   const terminal = startInspector([EARLIER_RUN]);
   await terminal.frame('[1 summary]');
   terminal.type('c');

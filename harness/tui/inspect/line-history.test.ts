@@ -75,7 +75,7 @@ test('the rows of a history are available before the whole file is indexed', () 
   expect(indicesOf(history.rows(0, 2))).toEqual([0, 1]);
 });
 
-test('the inspector reads very long lines, blank lines and multi-byte characters of a history correctly', async () => {
+test("the inspector skips a history's blank lines, and reads a very long line of multi-byte characters intact", async () => {
   const long = JSON.stringify({
     index: 1,
     time: 1,

@@ -68,13 +68,16 @@ describe('job outputs', () => {
       'a cat\t1:0\na cat\t2:0\nno dog here\t1:2\nthe cat saw the dog\t0:0\n',
       { lines: 6, pairs: 4, keys: 3, out: 4 },
     ],
-  ])('the built-in MapReduce job produces the expected output: %s', (_, json, output, counters) => {
-    const expected = { output: [output], counters };
-    expect(sequentialRun(specOf(json), noFile)).toEqual(expected);
-    expect(runDistributed(specOf(json), 1000)).toEqual(expected);
-  });
+  ])(
+    'a built-in MapReduce job gives the same known output and counters when run sequentially and distributed: %s',
+    (_, json, output, counters) => {
+      const expected = { output: [output], counters };
+      expect(sequentialRun(specOf(json), noFile)).toEqual(expected);
+      expect(runDistributed(specOf(json), 1000)).toEqual(expected);
+    },
+  );
 
-  test('a MapReduce job with a user module produces the expected output', () => {
+  test('the output of a MapReduce job with a user module has one line for each value that its reduce function emits', () => {
     addModule('letters', {
       map(line: string, split: number, number: number, emit: (key: string, value: Json) => void) {
         for (const letter of line) emit(letter, `${split}.${number}`);

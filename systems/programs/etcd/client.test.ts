@@ -84,7 +84,7 @@ test.each([
   ['3.2.17', '/v3alpha/'],
   ['3.3.6', '/v3beta/'],
   ['3.4.3', '/v3/'],
-])('the HTTP gateway of etcd %s is at %s', async (version, path) => {
+])("the etcd client uses the HTTP path prefix of the server's version (%s: %s)", async (version, path) => {
   const { port, receivedChunks } = await mockServer((_, socket) => socket.write(response({})));
   await invokeAndWait(clientFor(system, { ...envWithPorts(port), versionOf: () => version }), GET);
   expect(receivedChunks[0]).toContain(`POST ${path}kv/range`);

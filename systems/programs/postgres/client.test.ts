@@ -72,7 +72,7 @@ test('a PostgreSQL session has the isolation level of the plan, whatever the env
 });
 
 test.each(['FEHLER', 'ERREUR', 'ОШИБКА'])(
-  'a serialization failure with the severity %s is a fail',
+  'a PostgreSQL serialization failure has the outcome fail even if its severity is localized as %s',
   async (severity) => {
     const { port } = await postgresServer({ answer: (socket) => socket.write(pgError(severity, '40001')) });
     expect(await invokeAndWait(clientFor(system, envWithPorts(port)), PUT)).toMatchObject({

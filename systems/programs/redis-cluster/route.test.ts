@@ -34,7 +34,7 @@ test.each([
   ['pipeline', 'asking ping asking set asking ping'],
   ['transaction', 'asking multi set exec'],
 ])(
-  'after an ASK redirect, the command form %s sends `%s` to the importing node, but only once',
+  'the Redis Cluster client follows an ASK redirect for the current operation only (command form %s: it sends `%s`)',
   async (commands, expected) => {
     const namesIn = (text: string) => [...text.matchAll(/\*\d+\r\n\$\d+\r\n(\w+)/g)].map(([, name]) => name);
     const answering = (replies: Record<string, string>) =>

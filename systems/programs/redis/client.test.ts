@@ -53,12 +53,18 @@ test.each([
   ['+OK\r\n+QUEUED\r\n*1\r\n-OOM command not allowed\r\n', 'info'],
   // The server became available between the commands, so the write ran outside a transaction.
   ['-LOADING Redis is loading\r\n+OK\r\n-ERR EXEC without MULTI\r\n', 'info'],
-])('a transaction that is answered with %j has the outcome %s', async (replies, type) => {
-  const { port } = await mockServer((text, socket) => text.includes('exec') && socket.write(replies));
-  const client = system.createClient(envWithPorts(port), { bugs: [], options: { commands: 'transaction' } });
-  onTestFinished(() => client.close());
-  expect((await invokeAndWait(client, { f: 'put', key: 'k1', value: 'a' })).type).toBe(type);
-});
+])(
+  'a Redis transaction with an error reply has the outcome fail only if it was discarded (replies %j: %s)',
+  async (replies, type) => {
+    const { port } = await mockServer((text, socket) => text.includes('exec') && socket.write(replies));
+    const client = system.createClient(envWithPorts(port), {
+      bugs: [],
+      options: { commands: 'transaction' },
+    });
+    onTestFinished(() => client.close());
+    expect((await invokeAndWait(client, { f: 'put', key: 'k1', value: 'a' })).type).toBe(type);
+  },
+);
 
 test.each([
   ['*2\r\n:1\r\n:0\r\n', 'ok'],

@@ -8,7 +8,7 @@ test.each([
   ['valkey-server', '8.0.1', 'io-threads=2', true],
   ['valkey-server', '8.0.1', '', false],
 ])(
-  '%s %s with the settings `%s` is recognized as busy-waiting in its I/O threads: %s',
+  'busy-waiting is reported only for Valkey and Redis before 8 with several I/O threads (%s %s with `%s`: %s)',
   (executable, version, settings, spins) => {
     expect(busyLoopReason({ settings }, version, executable) !== undefined).toBe(spins);
   },

@@ -97,7 +97,7 @@ test.each([
   ['autocommit', 'insert', '40001', 'fail'],
   ['autocommit', 'insert', 'XX000', 'info'],
 ])(
-  'with the statement form %s, a %s that fails with %s has the outcome %s',
+  'an SQL error has the outcome fail only if the write cannot have committed (form %s, error at %s, SQLSTATE %s: %s)',
   async (statements, failing, code, type) => {
     const { client, env } = start({ statements }, (text) =>
       text.startsWith(failing) ? failure(code) : undefined,

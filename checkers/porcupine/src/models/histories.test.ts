@@ -545,13 +545,16 @@ const ALL_CASES = Object.entries(CASES_BY_MODEL).flatMap(([model, rows]) =>
   rows.map(([name, verdict, drawing, options]) => ({ model, name, verdict, drawing, options })),
 );
 
-test.each(ALL_CASES)('$model: the history "$name" is $verdict', ({ model, drawing, verdict, options }) => {
-  const { needsProcess, make } = models[model]!;
-  const drawnHistory = timeline(drawing);
-  const history = needsProcess ? drawnHistory.map(withClientInInput) : drawnHistory;
-  const result = checkOperations(make(options), history);
-  expect(result.verdict, JSON.stringify(result.partitions, undefined, 1)).toBe(verdict);
-});
+test.each(ALL_CASES)(
+  'with the model $model, the linearizability checker finds the example history "$name" $verdict',
+  ({ model, drawing, verdict, options }) => {
+    const { needsProcess, make } = models[model]!;
+    const drawnHistory = timeline(drawing);
+    const history = needsProcess ? drawnHistory.map(withClientInInput) : drawnHistory;
+    const result = checkOperations(make(options), history);
+    expect(result.verdict, JSON.stringify(result.partitions, undefined, 1)).toBe(verdict);
+  },
+);
 
 describe('every model', () => {
   test.each(Object.keys(models))(

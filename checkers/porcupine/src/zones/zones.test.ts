@@ -319,7 +319,7 @@ describe.each([
   ['kv', kv() as Model, KV_CASES],
 ] as const)('%s', (_, model, rows) => {
   test.each(rows)(
-    'the zones algorithm for linearizability gives the expected result: %s',
+    'the zones algorithm for linearizability returns a legal order, the conflicting operations or why it cannot decide: %s',
     (_name, expected, drawing) => {
       const history = timeline(drawing);
       const answer = zones(model, { operations: history }, new Budget({})).run();

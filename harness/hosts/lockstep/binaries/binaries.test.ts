@@ -93,7 +93,7 @@ test.each([
   ['_ZSt8for_eachIPiZ4mainEUliE_ET0_T_S3_S2_', false, false],
   ['main', false, false],
 ])(
-  'the symbol %s is classified correctly (support code: %s, synchronizing: %s)',
+  'library and synchronization functions are recognized by their symbol (%s; library: %s, synchronization: %s)',
   (symbol, isSupport, isSync) => {
     expect([isSupportCode(symbol), isSyncFunction(symbol)]).toEqual([isSupport, isSync]);
   },

@@ -51,7 +51,7 @@ test.each<[Losses, string[]]>([
   ['torn', ['a=o', 'a=x', 'a=xy', 'a=xyz']],
   ['pages', ['a=o', 'a=o_z', 'a=oy', 'a=oyz', 'a=x', 'a=x_z', 'a=xy', 'a=xyz']],
 ])(
-  'a power loss with `loses: %s` leaves exactly the expected states of three unsynced pages',
+  "a power loss keeps none, a prefix or any subset of a file's unsynced pages, depending on the mode (`loses: %s`)",
   (loses, expected) => {
     expect(statesAfterPowerLoss(loses, (files) => files.close(writePages(files, 'a', 'xyz')))).toEqual(
       expected,
@@ -66,7 +66,7 @@ test.each<[Losses, boolean, string[]]>([
   ['folders', false, ['a=o', 'a=o b=n']],
   ['folders', true, ['a=n']],
 ])(
-  'a power loss with `loses: %s` leaves the expected states after a synced file replaces another (folder synced: %s)',
+  'a power loss undoes a rename only if its mode can lose names and the folder is unsynced (`loses: %s`, synced: %s)',
   (loses, isSynced, expected) => {
     const replace = (files: Files): void => {
       const handle = writePages(files, 'b', 'n');
@@ -104,13 +104,16 @@ test.each<[string, (files: Files) => void, string]>([
   ['a new name', (files) => writePages(files, 'b', ''), 'a= b='],
   ['a sync of another file', (files) => files.syncFolder(ROOT_INODE)(), 'a='],
   ['nothing', () => undefined, 'a=o'],
-])('a power loss after a truncation and then %s has exactly one possible result', (_, later, expected) => {
-  const act = (files: Files): void => {
-    files.resize(openFile(files, 'a'), 0);
-    later(files);
-  };
-  expect(statesAfterPowerLoss('unsynced', act)).toEqual([expected]);
-});
+])(
+  'an unsynced truncation survives a power loss only if a sync or a file creation follows it (followed by %s)',
+  (_, later, expected) => {
+    const act = (files: Files): void => {
+      files.resize(openFile(files, 'a'), 0);
+      later(files);
+    };
+    expect(statesAfterPowerLoss('unsynced', act)).toEqual([expected]);
+  },
+);
 
 test('a power loss with `loses: names` keeps a prefix of the truncations, renames and appends, in order', () => {
   const act = (files: Files): void => {

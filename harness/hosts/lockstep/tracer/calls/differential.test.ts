@@ -114,7 +114,7 @@ describe.runIf(available)('a traced program behaves as on Linux, and repeats', {
   });
 
   test.for(['-shared-libgcc', '-static'])(
-    'a program that uses std::random_device repeats when linked with %s',
+    'a traced program that uses std::random_device is deterministic when linked with %s',
     async (flag, { skip }) => {
       skip(!commandSucceeds('c++', '--version'), 'needs c++');
       skip(
